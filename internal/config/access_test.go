@@ -10,8 +10,8 @@ import (
 	"migrator/internal/config"
 )
 
-// withAccess is the smallest migrations.yaml with this access for all brokers,
-// and this one for the only one.
+// withAccess returns the minimal migrations.yaml with the given default access for brokers, and an
+// override for its only broker.
 func withAccess(t *testing.T, common, own string) string {
 	t.Helper()
 	data, err := os.ReadFile("testdata/minimal.good.yaml")
@@ -22,17 +22,18 @@ func withAccess(t *testing.T, common, own string) string {
 	return strings.Replace(text, "        host: 127.0.0.1\n", "        host: b0.example.com\n        rack: r1\n        access: "+own+"\n", 1)
 }
 
-// Ansible has become: true, and a program called true would take every command for done.
-func TestBecomeIsTakenAsAnsibleHasIt(t *testing.T) {
-	for said, want := range map[string][]string{"yes": {"sudo", "-n"}, "true": {"sudo", "-n"}, "false": nil, "doas": {"doas"}, "[sudo, -n, -u, kafka]": {"sudo", "-n", "-u", "kafka"}} {
-		n, _ := parsed(t, changed(t, "access: {kind: local}", "access: {kind: ssh, become: "+said+"}")).Node(0)
+// Ansible users write become: true. If it ran the program true, every command would appear to
+// succeed.
+func TestAccess_AcceptsAnsibleStyleBecome(t *testing.T) {
+	for input, want := range map[string][]string{"yes": {"sudo", "-n"}, "true": {"sudo", "-n"}, "false": nil, "doas": {"doas"}, "[sudo, -n, -u, kafka]": {"sudo", "-n", "-u", "kafka"}} {
+		n, _ := mustParse(t, editMinimal(t, "access: {kind: local}", "access: {kind: ssh, become: "+input+"}")).Node(0)
 		if diff := cmp.Diff(want, n.Access.SSH.Become); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", said, diff)
+			t.Errorf("%s (-want +got):\n%s", input, diff)
 		}
 	}
 }
 
-func TestANodesAccessOverridesTheDefaultsKeyByKey(t *testing.T) {
+func TestAccess_NodeOverridesDefaultsPerKey(t *testing.T) {
 	ssh := func(host string, port int, user string) config.Access {
 		return config.Access{Kind: "ssh", Host: host, SSH: config.SSH{User: user, Port: port, KeyFile: "/k", Become: []string{"sudo"}, MaxConnections: 2}}
 	}
@@ -64,7 +65,7 @@ func TestANodesAccessOverridesTheDefaultsKeyByKey(t *testing.T) {
 	}
 }
 
-func TestAFaultOfAnAccessStandsWhereItsKeyIs(t *testing.T) {
+func TestAccess_ReportsErrorsAtTheirKey(t *testing.T) {
 	const common = `{kind: ssh, user: kafka}`
 	for own, want := range map[string]string{
 		`{address: "root@b1"}`:               `31:27: migrations[0].brokers[0].access.address: "root@b1" includes a user: write user: root, and b1 here`,
@@ -83,7 +84,7 @@ func TestAFaultOfAnAccessStandsWhereItsKeyIs(t *testing.T) {
 	}
 }
 
-func TestTheAddressesOfARangeArePairedToo(t *testing.T) {
+func TestAccess_PairsAddressRangeWithIDs(t *testing.T) {
 	f, err := config.Parse("f.yaml", []byte(withNodes(t, `{id: 1-2, host: "b[01:02].example.com", access: {kind: ssh, address: "b[01:02].mgmt.example.com:2022"}}`, "")))
 	if err != nil {
 		t.Fatal(err)
@@ -95,8 +96,8 @@ func TestTheAddressesOfARangeArePairedToo(t *testing.T) {
 	}
 }
 
-// Forwarded ports of one gateway lead to several machines, whose files have the same paths.
-func TestNodesBehindOneGatewayAreTwoPlaces(t *testing.T) {
+// The forwarded ports of one gateway lead to different hosts, which may use the same paths.
+func TestAccess_GatewayPortsAreDistinctHosts(t *testing.T) {
 	const two = `{id: 1, host: gate, properties: /etc/server.properties, access: {kind: ssh, address: "gate:2201"}}
 {id: 2, host: gate, properties: /etc/server.properties, access: {kind: ssh, address: "gate:%s"}}`
 	if _, err := config.Parse("f.yaml", []byte(withNodes(t, strings.Replace(two, "%s", "2202", 1), ""))); err != nil {

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// The kinds of access. Nobody else names one as text; what is true of a kind is
-// asked of Access.
+// Access kinds. Other code must not repeat these strings, and should query a kind's properties
+// through the methods of Access.
 const (
 	Local   = "local"
 	OverSSH = "ssh"
@@ -19,80 +19,79 @@ const (
 	Kubernetes = "kubernetes"
 )
 
-// accessKind is what is true of one kind of access. A new kind is a row of ways, its
-// opener in internal/remote and its part of docs/nodes.md.
+// accessKind describes one access method. A new kind needs an entry in accessKinds, an opener in
+// internal/remote and a section in docs/nodes.md.
 type accessKind struct {
 	kind string
-	keys []string                    // of access in migrations.yaml, besides kind
-	read func(accessReader, *Access) // what these keys say; nil: nothing more
+	keys []string                    // valid keys under access, in addition to kind
+	read func(accessReader, *Access) // parses those keys; nil if there are none
 
-	here    bool // every such node is on the machine where migrator runs
-	afar    bool // its files are reached by commands that run elsewhere
-	byHand  bool // a person drives it: nothing is run or written there
-	managed bool // its commands reach the machine's own systemd
-	alone   bool // its commands see the processes and files of a container of its own
-	blurred bool // where the way itself fails, that looks like the command's own exit
+	local         bool // the node is on migrator's host
+	remote        bool // files are accessed through remote commands
+	manual        bool // an operator manages the node; migrator runs and writes nothing there
+	hostSystemd   bool // commands reach the host's systemd
+	inContainer   bool // commands see only the processes and files of the node's container
+	ambiguousExit bool // a transport failure is indistinguishable from the command's exit code
 
-	// before is what a person types before a node's command; nil: nothing. With
-	// shell the command is read by a shell behind it.
-	before func(Access) []string
+	// prefix returns the arguments that an operator types before a node's command; it is nil if
+	// there are none. If shell is set, a remote shell parses the command.
+	prefix func(Access) []string
 	shell  bool
 }
 
-var ways = []accessKind{
-	{kind: Local, here: true, managed: true},
+var accessKinds = []accessKind{
+	{kind: Local, local: true, hostSystemd: true},
 	{kind: OverSSH, keys: []string{"address", "user", "port", "key_file", "passphrase", "known_hosts", "config", "jump", "become", "max_connections"}, read: accessReader.ssh,
-		afar: true, managed: true, before: sshLine, shell: true},
+		remote: true, hostSystemd: true, prefix: sshLine, shell: true},
 	{kind: Wrapper, keys: []string{"argv"}, read: accessReader.wrapper,
-		afar: true, alone: true, blurred: true, before: func(a Access) []string { return a.Argv }},
+		remote: true, inContainer: true, ambiguousExit: true, prefix: func(a Access) []string { return a.Argv }},
 	{kind: Kubernetes, keys: []string{"namespace", "pod", "container", "context", "kubeconfig"}, read: accessReader.kubernetes,
-		afar: true, alone: true, before: podLine},
-	{kind: Manual, keys: []string{"files"}, read: accessReader.manual, byHand: true},
+		remote: true, inContainer: true, prefix: podLine},
+	{kind: Manual, keys: []string{"files"}, read: accessReader.manual, manual: true},
 }
 
-// Kinds are those that access can have.
+// Kinds returns the valid values of access.kind.
 func Kinds() []string {
 	var out []string
-	for _, w := range ways {
-		out = append(out, w.kind)
+	for _, k := range accessKinds {
+		out = append(out, k.kind)
 	}
 	return out
 }
 
-// AccessKindList is them in a sentence: a, b or c.
+// AccessKindList formats the access kinds for a message: "a, b or c".
 func AccessKindList() string { return oneOf(Kinds()) }
 
-// way is the zero way for a kind that does not exist.
+// way returns the accessKinds entry for a.Kind, or the zero value if the kind is unknown.
 func (a Access) way() accessKind {
-	i := slices.IndexFunc(ways, func(w accessKind) bool { return w.kind == a.Kind })
+	i := slices.IndexFunc(accessKinds, func(k accessKind) bool { return k.kind == a.Kind })
 	if i < 0 {
 		return accessKind{}
 	}
-	return ways[i]
+	return accessKinds[i]
 }
 
-// IsManual says that a person drives the node: nothing is run or written there, and
-// its files are read from copies.
-func (a Access) IsManual() bool { return a.way().byHand }
+// IsManual reports whether an operator manages the node. migrator runs and writes nothing on such a
+// node, and reads copies of its files.
+func (a Access) IsManual() bool { return a.way().manual }
 
-// IsLocal says that the node is on the machine where migrator runs, whatever its
-// host is called.
-func (a Access) IsLocal() bool { return a.way().here }
+// IsLocal reports whether the node is on migrator's host, regardless of its configured hostname.
+func (a Access) IsLocal() bool { return a.way().local }
 
-// IsRemote says that the node's files are reached by commands that run elsewhere.
-func (a Access) IsRemote() bool { return a.way().afar }
+// IsRemote reports whether the node's files are accessed through remote commands.
+func (a Access) IsRemote() bool { return a.way().remote }
 
-// Container is what leads into the container whose processes and files the node's
-// commands see, for telling it from others; empty where they see a whole machine.
+// Container identifies the container in which the node's commands run by the command prefix that
+// enters it. It returns "" if the commands run directly on a host.
 func (a Access) Container() string {
-	if w := a.way(); w.alone {
-		return strings.Join(w.before(a), " ")
+	if k := a.way(); k.inContainer {
+		return strings.Join(k.prefix(a), " ")
 	}
 	return ""
 }
 
-// Machine names the machine that the node's commands reach, for telling it from
-// others: behind a gateway, several answer under one name.
+// Machine identifies the host on which the node's commands run. It includes the SSH port, if set,
+// because hosts behind a gateway share one name.
 func (n Node) Machine() string {
 	switch {
 	case n.Access.Host == "":
@@ -103,25 +102,25 @@ func (n Node) Machine() string {
 	return net.JoinHostPort(n.Access.Host, strconv.Itoa(n.Access.SSH.Port))
 }
 
-// Blurred says that an exit code may be the way's own: it counts only if another
-// command comes through right after it.
-func (a Access) Blurred() bool { return a.way().blurred }
+// Blurred reports whether an exit code may come from the transport instead of the command. Such a
+// code is reliable only if another command succeeds immediately afterward.
+func (a Access) Blurred() bool { return a.way().ambiguousExit }
 
-// Typed is how a person gives a node's command on the machine where migrator
-// runs. quote makes one line of an argv, for a shell.
+// Typed returns the command line that an operator types on migrator's host to run argv on the node.
+// quote joins arguments into a shell command line.
 func (a Access) Typed(argv []string, quote func([]string) string) string {
-	w := a.way()
-	if w.before == nil {
+	k := a.way()
+	if k.prefix == nil {
 		return quote(argv)
 	}
 	argv = slices.Concat(a.SSH.Become, argv)
-	if w.shell {
+	if k.shell {
 		argv = []string{quote(argv)}
 	}
-	return quote(slices.Concat(w.before(a), argv))
+	return quote(slices.Concat(k.prefix(a), argv))
 }
 
-// sshLine is the ssh command line that logs in as migrator does.
+// sshLine returns an ssh command line that logs in as migrator does.
 func sshLine(a Access) []string {
 	argv := []string{"ssh"}
 	for _, option := range []struct{ flag, value string }{{"-F", a.SSH.Config}, {"-i", a.SSH.KeyFile}, {"-J", a.SSH.Jump}} {

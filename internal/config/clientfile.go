@@ -12,20 +12,20 @@ import (
 	"migrator/internal/kafka/jaas"
 )
 
-// clientFile is a client.properties, as Kafka's own tools take it with
-// --command-config; its keys for ZooKeeper begin with zookeeper.
+// clientFile is a client.properties file, as Kafka's tools accept with --command-config. Its
+// ZooKeeper keys have the prefix "zookeeper.".
 type clientFile struct {
 	path   string
 	prefix string // "" or zookeeper.
 	doc    *configgen.Document
-	// faults and warnings have a key for a path.
-	faults, warnings []Problem
-	used             map[string]bool // the keys that have been read
-	module           jaas.Module
-	moduleFrom       rawSecret
+	// The Path of each problem and warning is a property key.
+	problems, warnings []Problem
+	used               map[string]bool // the keys that have been read
+	module             jaas.Module
+	moduleFrom         rawSecret
 }
 
-// openClientFile reads the file; one that is not there is the system's error.
+// openClientFile reads and parses the file. It returns the OS error if the file does not exist.
 func openClientFile(path, prefix string) (*clientFile, error) {
 	info, err := os.Stat(path)
 	if err != nil {
@@ -50,9 +50,9 @@ func (f *clientFile) problem(key, format string, args ...any) Problem {
 	return Problem{Path: f.prefix + key, Line: max(line, 1), Column: 1, Message: fmt.Sprintf(format, args...)}
 }
 
-func (f *clientFile) fault(key, format string, args ...any) {
-	if p := f.problem(key, format, args...); !slices.Contains(f.faults, p) {
-		f.faults = append(f.faults, p)
+func (f *clientFile) addProblem(key, format string, args ...any) {
+	if p := f.problem(key, format, args...); !slices.Contains(f.problems, p) {
+		f.problems = append(f.problems, p)
 	}
 }
 
@@ -62,12 +62,12 @@ func (f *clientFile) warn(key, format string, args ...any) {
 	}
 }
 
-// value is a key's text; one that is empty says as much as one that is missing.
+// value returns the value of a key. An empty value is treated as unset.
 func (f *clientFile) value(key string) text {
 	f.used[key] = true
 	v, err := ProvidedValue(f.doc, f.prefix+key)
 	if err != nil {
-		f.fault(key, "%v", err)
+		f.addProblem(key, "%v", err)
 	}
 	if m := providerUse.FindStringSubmatch(v); m != nil && !slices.Contains(f.doc.List("config.providers"), m[1]) {
 		f.warn(key, "it has a placeholder whose provider is not listed in config.providers, so the placeholder is used literally")
@@ -83,7 +83,7 @@ func (f *clientFile) locate(key, path string) text {
 		return text{value: path, set: path != ""}
 	}
 	if strings.ContainsAny(path[:1], `"'`) {
-		f.fault(key, "remove the quotes: in a properties file, they are part of the path")
+		f.addProblem(key, "remove the quotes: in a properties file, they are part of the path")
 		return text{}
 	}
 	for _, dir := range []string{filepath.Dir(f.path), "."} {
@@ -93,11 +93,11 @@ func (f *clientFile) locate(key, path string) text {
 			}
 		}
 	}
-	f.fault(key, "%q is neither beside this file nor in the working directory: write an absolute path", path)
+	f.addProblem(key, "%q is neither beside this file nor in the working directory: write an absolute path", path)
 	return text{}
 }
 
-// secret is where the file has one: it is read when it is needed.
+// secret returns a reference to the secret under key, so that it can be read on demand.
 func (f *clientFile) secret(key string) rawSecret {
 	if !f.value(key).set {
 		return rawSecret{}
@@ -105,11 +105,11 @@ func (f *clientFile) secret(key string) rawSecret {
 	return rawSecret{set: true, file: text{value: f.path, set: true}, key: text{value: f.prefix + key, set: true}}
 }
 
-// login is what the file says of TLS and of a user; own is what migrations.yaml
-// says beside it, which counts first.
+// login returns the file's TLS and SASL configs. The values in own come from migrations.yaml and
+// take precedence.
 func (f *clientFile) login(own rawKafkaLogin) (*rawTLS, *rawSASL) {
 	tls, sasl := f.merge(own)
-	if len(f.faults) == 0 {
+	if len(f.problems) == 0 {
 		f.markOverridden(own)
 		f.warnOfIgnored()
 	}
@@ -122,7 +122,7 @@ func (f *clientFile) merge(own rawKafkaLogin) (*rawTLS, *rawSASL) {
 	if strings.HasSuffix(protocol, "SSL") {
 		tls = f.tls(own.TLS)
 		if f.value("ssl.engine.factory.class").set && own.TLS == nil {
-			f.fault("ssl.engine.factory.class", "not supported by migrator: a custom SSL engine requires a Java class; set tls in migrations.yaml instead")
+			f.addProblem("ssl.engine.factory.class", "not supported by migrator: a custom SSL engine requires a Java class; set tls in migrations.yaml instead")
 		}
 	}
 	if strings.HasPrefix(protocol, "SASL_") {
@@ -131,30 +131,30 @@ func (f *clientFile) merge(own rawKafkaLogin) (*rawTLS, *rawSASL) {
 	return tls, sasl
 }
 
-// protocol is Kafka's name for how the file says to connect. Without one Kafka's tools
-// take PLAINTEXT, which few mean who name stores or a user.
+// protocol returns the file's security protocol. The default is PLAINTEXT, as in Kafka's tools,
+// which is rarely intended if the file configures stores or credentials.
 func (f *clientFile) protocol() string {
-	said := f.value("security.protocol")
-	protocol := strings.ToUpper(said.value)
-	switch secured := f.says("ssl.") || f.says("sasl."); {
+	configured := f.value("security.protocol")
+	protocol := strings.ToUpper(configured.value)
+	switch secured := f.hasKeyWithPrefix("ssl.") || f.hasKeyWithPrefix("sasl."); {
 	case f.prefix != "" && !secured:
-		f.fault("ssl.client.enable", "missing, like every other zookeeper.ssl key: this file has no ZooKeeper configuration")
+		f.addProblem("ssl.client.enable", "missing, like every other zookeeper.ssl key: this file has no ZooKeeper configuration")
 	case f.prefix != "" && strings.EqualFold(f.value("ssl.client.enable").value, "false"):
 	case f.prefix != "":
 		return "SSL"
-	case !said.set && secured:
+	case !configured.set && secured:
 		f.warn("security.protocol", "missing, so migrator and Kafka's tools use PLAINTEXT and ignore the ssl and sasl keys: set it to %s", oneOf(protocols()))
-	case said.set && !slices.Contains(protocols(), protocol):
-		f.fault("security.protocol", "%q is not valid: use %s", said.value, oneOf(protocols()))
-	case said.set:
+	case configured.set && !slices.Contains(protocols(), protocol):
+		f.addProblem("security.protocol", "%q is not valid: use %s", configured.value, oneOf(protocols()))
+	case configured.set:
 		return protocol
 	}
 	return "PLAINTEXT"
 }
 
-// says tells whether the file has a key that begins so.
-func (f *clientFile) says(beginning string) bool {
-	return slices.ContainsFunc(f.doc.Keys(), func(key string) bool { return strings.HasPrefix(key, f.prefix+beginning) })
+// hasKeyWithPrefix reports whether any key in the file starts with prefix.
+func (f *clientFile) hasKeyWithPrefix(prefix string) bool {
+	return slices.ContainsFunc(f.doc.Keys(), func(key string) bool { return strings.HasPrefix(key, f.prefix+prefix) })
 }
 
 func (f *clientFile) tls(own *rawTLS) *rawTLS {
@@ -163,7 +163,7 @@ func (f *clientFile) tls(own *rawTLS) *rawTLS {
 		out = *own
 	}
 	if !out.CA.set && !out.Truststore.set {
-		out.CA, out.Truststore = f.store("ssl.truststore")
+		out.CA, out.Truststore = f.storePath("ssl.truststore")
 		out.inlineCA = f.secret("ssl.truststore.certificates")
 		if out.Truststore.set && !out.TruststorePassword.set {
 			out.TruststorePassword = f.secret("ssl.truststore.password")
@@ -173,11 +173,11 @@ func (f *clientFile) tls(own *rawTLS) *rawTLS {
 		}
 	}
 	if !out.Cert.set && !out.Key.set && !out.Keystore.set {
-		out.Cert, out.Keystore = f.store("ssl.keystore")
-		out.Key = out.Cert // one file has both
+		out.Cert, out.Keystore = f.storePath("ssl.keystore")
+		out.Key = out.Cert // one PEM file contains both
 		out.inlineCert, out.inlineKey = f.secret("ssl.keystore.certificate.chain"), f.secret("ssl.keystore.key")
 		if out.inlineCert.set != out.inlineKey.set {
-			f.fault("ssl.keystore.key", "must be set together with ssl.keystore.certificate.chain")
+			f.addProblem("ssl.keystore.key", "must be set together with ssl.keystore.certificate.chain")
 		}
 		if out.Keystore.set && !out.KeystorePassword.set {
 			out.KeystorePassword = f.secret("ssl.keystore.password")
@@ -186,13 +186,13 @@ func (f *clientFile) tls(own *rawTLS) *rawTLS {
 			out.KeyPassword = f.secret("ssl.key.password")
 		}
 	}
-	if check, said := f.doc.Value(f.prefix + "ssl.endpoint.identification.algorithm"); said && strings.TrimSpace(check) == "" && !out.HostCheck.set {
+	if check, present := f.doc.Value(f.prefix + "ssl.endpoint.identification.algorithm"); present && strings.TrimSpace(check) == "" && !out.HostCheck.set {
 		out.HostCheck = text{value: "false", set: true}
 	}
 	return &out
 }
 
-// defaultTruststore is the one that KAFKA_OPTS gives to the JVM, if any.
+// defaultTruststore returns the truststore that KAFKA_OPTS passes to the JVM, if any.
 func (f *clientFile) defaultTruststore(key string) text {
 	return f.locate(key, toolOption(truststoreOption))
 }
@@ -210,20 +210,20 @@ func DefaultTruststorePassword(path string) Secret {
 	return NewSecret(toolOption(truststoreOption + "Password"))
 }
 
-// store is where a store lies: as PEM, or as one of Java's.
-func (f *clientFile) store(name string) (pem, java text) {
+// storePath returns the location of a keystore or truststore, as either a PEM file or a Java store.
+func (f *clientFile) storePath(name string) (pem, java text) {
 	at := f.locate(name+".location", f.value(name+".location").value)
 	switch kind := strings.ToUpper(f.value(name + ".type").value); {
 	case kind == "PEM", f.prefix != "" && kind == "" && strings.HasSuffix(at.value, ".pem"):
 		return at, text{}
 	case at.set && !slices.Contains([]string{"", "JKS", "JCEKS", "PKCS12"}, kind):
-		f.fault(name+".type", "migrator cannot read %s stores: convert it to PKCS12 with keytool -importkeystore", kind)
+		f.addProblem(name+".type", "migrator cannot read %s stores: convert it to PKCS12 with keytool -importkeystore", kind)
 	}
 	return text{}, at
 }
 
-// clientFiles puts what client.properties say where migrations.yaml could say it
-// itself, so that everything after it knows one form.
+// clientFiles merges the client.properties files into the equivalent migrations.yaml fields, so
+// that later validation handles only one form.
 func (c *checker) clientFiles(at string, raw *rawMigration) {
 	c.clientFile(at+".quorum", "", &raw.Quorum.Login)
 	if doc := c.clientFile(at+".kafka", "", &raw.Kafka.Login); doc != nil && !raw.Kafka.Bootstrap.set {
@@ -256,7 +256,7 @@ func (c *checker) zooKeeperClientFile(at string, raw *rawZooKeeperLogin) {
 	raw.SASL = c.jaasLogin(at, zooKeeperSection, c.withJAASPath(at, raw.SASL))
 }
 
-// clientFile reads the file that a section names, if any, into its other keys.
+// clientFile merges a section's client_properties file, if any, into the section's other fields.
 func (c *checker) clientFile(at, prefix string, raw *rawKafkaLogin) *configgen.Document {
 	if raw.SASL = c.withJAASPath(at, raw.SASL); !raw.Client.set {
 		raw.SASL = c.jaasLogin(at, kafkaSection, raw.SASL)
@@ -280,11 +280,11 @@ func (c *checker) clientFile(at, prefix string, raw *rawKafkaLogin) *configgen.D
 	if raw.TLS, raw.SASL = f.login(*raw); !strings.HasPrefix(f.protocol(), "SASL_") {
 		raw.SASL = c.jaasLogin(section, kafkaSection, raw.SASL)
 	}
-	if c.doc == nil { // no migrations.yaml names it: it is what is read
-		c.problems, c.warnings = append(c.problems, f.faults...), append(c.warnings, f.warnings...)
+	if c.doc == nil { // the file is loaded directly, not through migrations.yaml
+		c.problems, c.warnings = append(c.problems, f.problems...), append(c.warnings, f.warnings...)
 		return f.doc
 	}
-	for _, p := range f.faults {
+	for _, p := range f.problems {
 		c.add(at, "%s", p.In(v))
 	}
 	for _, p := range f.warnings {
@@ -293,15 +293,15 @@ func (c *checker) clientFile(at, prefix string, raw *rawKafkaLogin) *configgen.D
 	return f.doc
 }
 
-// loadClientLogin takes a client.properties for what LoadLogin reads; ok is false
-// for a file of another kind. ZooKeeper's keys in it count too.
+// loadClientLogin converts a client.properties file, including its ZooKeeper keys, into input for
+// LoadLogin. ok is false for any other kind of file.
 func loadClientLogin(path string, data []byte) (raw rawLogin, ok bool) {
 	doc, err := configgen.Parse(textfile.Normalize(data))
 	if err != nil {
 		return raw, false
 	}
-	whole, err := filepath.Abs(path)
-	at := text{value: whole, set: true}
+	absPath, err := filepath.Abs(path)
+	at := text{value: absPath, set: true}
 	for _, key := range doc.Keys() {
 		switch {
 		case err != nil:

@@ -38,7 +38,7 @@ func (f *clientFile) readModule(file, section string) {
 		f.moduleFrom = rawSecret{set: true, file: text{value: f.path, set: true}, key: text{value: jaasKey, set: true}}
 		var err error
 		if f.module, err = jaas.Parse(entry.value); err != nil {
-			f.fault(jaasKey, "%v%s", err, continuationHint(entry.value))
+			f.addProblem(jaasKey, "%v%s", err, continuationHint(entry.value))
 		}
 		f.warnOfTypographicQuotes()
 		return
@@ -51,7 +51,7 @@ func (f *clientFile) readModule(file, section string) {
 	modules, err := jaasSection(at.value, section)
 	if err != nil {
 		if at.set {
-			f.fault(jaasKey, "the JAAS file %s: %v", at.value, err)
+			f.addProblem(jaasKey, "the JAAS file %s: %v", at.value, err)
 		}
 		return
 	}
@@ -185,17 +185,17 @@ func (c *checker) jaasLogin(at, section string, own *rawSASL) *rawSASL {
 			out.Mechanism = orText(out.Mechanism, mechanism)
 		}
 	}
-	if len(f.faults) == 0 {
+	if len(f.problems) == 0 {
 		f.credentials(&out)
 		f.warnOfIgnored()
 	}
 	for _, p := range f.warnings {
 		c.warn(at+".sasl.jaas_file", "%s", p.Message)
 	}
-	for _, p := range f.faults {
+	for _, p := range f.problems {
 		c.add(at+".sasl.jaas_file", "%s", p.Message)
 	}
-	if len(f.faults) > 0 {
+	if len(f.problems) > 0 {
 		return nil
 	}
 	return &out

@@ -50,9 +50,9 @@ func TestKrb5Conf_WarnsOfKeysThatOnlyJavaApplies(t *testing.T) {
 		"[capaths]\nR = {\nA = B\nC = B\n}":          "[capaths]: ignored",
 		"[capaths]\nR = {\nA = .\n}":                 "",
 	} {
-		path := clientFile(t, "[libdefaults]\n"+text)
+		path := writeClientFile(t, "[libdefaults]\n"+text)
 		login := fmt.Sprintf(`bootstrap: ["127.0.0.1:9092"], sasl: {mechanism: GSSAPI, principal: m@R, keytab: /m.keytab, krb5_conf: %q}`, path)
-		f, err := config.Load(clientFile(t, withKafka(t, login)))
+		f, err := config.Load(writeClientFile(t, withKafka(t, login)))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -77,7 +77,7 @@ func TestKrb5Conf_ReadsDurations(t *testing.T) {
 }
 
 func TestKrb5Conf_MapsSubdomainsAsJavaDoes(t *testing.T) {
-	conf, err := config.ReadKrb5Conf(clientFile(t, "[domain_realm]\nA.com = A\nb.com = HOST\n.b.com = B"))
+	conf, err := config.ReadKrb5Conf(writeClientFile(t, "[domain_realm]\nA.com = A\nb.com = HOST\n.b.com = B"))
 	if got := fmt.Sprint(conf.DomainRealms()); err != nil || got != "map[.a.com:A .b.com:B a.com:A b.com:HOST]" {
 		t.Errorf("%s, %v", got, err)
 	}

@@ -47,13 +47,13 @@ func (f *clientFile) oauth(out *rawSASL) {
 	}
 	switch grant := slices.IndexFunc(otherGrants, func(name string) bool { return f.strimziOption(name) != "" }); {
 	case grant >= 0 && !ownSecret:
-		f.fault(jaasKey, "migrator does not implement the grant of %s: use client credentials, or set sasl: {token: {command: ...}} in migrations.yaml", otherGrants[grant])
+		f.addProblem(jaasKey, "migrator does not implement the grant of %s: use client credentials, or set sasl: {token: {command: ...}} in migrations.yaml", otherGrants[grant])
 	case !out.TokenURL.set && f.usesStrimzi():
-		f.fault(jaasKey, "it has no oauth.token.endpoint.uri: add it, or set sasl: {token_url: ...} in migrations.yaml")
+		f.addProblem(jaasKey, "it has no oauth.token.endpoint.uri: add it, or set sasl: {token_url: ...} in migrations.yaml")
 	case !out.TokenURL.set:
-		f.fault(urlKey, "missing: add it here, or set sasl: {token: ...} in migrations.yaml")
+		f.addProblem(urlKey, "missing: add it here, or set sasl: {token: ...} in migrations.yaml")
 	case !out.ClientID.set || !out.ClientSecret.set:
-		f.fault(jaasKey, "it has no client ID with a client secret: add them here, or set sasl: {client_id: ..., client_secret: ...} in migrations.yaml")
+		f.addProblem(jaasKey, "it has no client ID with a client secret: add them here, or set sasl: {client_id: ..., client_secret: ...} in migrations.yaml")
 	}
 }
 

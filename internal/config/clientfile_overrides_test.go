@@ -14,9 +14,9 @@ func TestClientFile_CombinesWithMigrationsYAML(t *testing.T) {
 		kerberos = "security.protocol=SASL_PLAINTEXT\nsasl.jaas.config=a.B required keyTab=\"/k\" principal=\"me@R\" useTicketCache=true "
 		token    = "security.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-256\nsasl.jaas.config=a.B required username=id password=hmac tokenauth=true;"
 	)
-	jaas := clientFile(t, `KafkaClient { a.PlainLoginModule required username="me" password="p"; };`)
+	jaas := writeClientFile(t, `KafkaClient { a.PlainLoginModule required username="me" password="p"; };`)
 	t.Setenv("KAFKA_OPTS", "-Djavax.net.ssl.trustStore=/jvm.p12")
-	t.Setenv("KRB5_CONFIG", clientFile(t, ""))
+	t.Setenv("KRB5_CONFIG", writeClientFile(t, ""))
 	for name, c := range map[string]struct {
 		text, yaml, warning string
 		holds               func(s *config.SASL) bool
@@ -37,7 +37,7 @@ func TestClientFile_CombinesWithMigrationsYAML(t *testing.T) {
 			func(s *config.SASL) bool { return s == nil }},
 		"a JAAS file beside a file without SASL": {"security.protocol=SSL", "sasl: {jaas_file: " + jaas + "}", "", func(s *config.SASL) bool { return s.User == "me" }},
 	} {
-		f, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: `+clientFile(t, c.text)+strings.TrimSuffix(", "+c.yaml, ", "))))
+		f, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: `+writeClientFile(t, c.text)+strings.TrimSuffix(", "+c.yaml, ", "))))
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
@@ -52,7 +52,7 @@ func TestClientFile_CombinesWithMigrationsYAML(t *testing.T) {
 }
 
 func TestLoadLogin_ReturnsTheWarnings(t *testing.T) {
-	login, err := config.LoadLogin(clientFile(t, "ssl.truststore.location=/t.jks\n"))
+	login, err := config.LoadLogin(writeClientFile(t, "ssl.truststore.location=/t.jks\n"))
 	if err != nil || !strings.Contains(fmt.Sprint(login.Warnings), "use PLAINTEXT") {
 		t.Errorf("%v, %v", login.Warnings, err)
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// sasl completes what migrations.yaml says with the file. It is nil after a fault.
+// sasl reads the SASL values that migrations.yaml does not set. It returns nil after an error.
 func (f *clientFile) sasl(own *rawSASL) *rawSASL {
 	out := rawSASL{}
 	if own != nil {
@@ -16,20 +16,20 @@ func (f *clientFile) sasl(own *rawSASL) *rawSASL {
 	if !out.Mechanism.set {
 		out.Mechanism = orText(f.value("sasl.mechanism"), GSSAPI) // Kafka's default
 		if !slices.Contains(kafkaMechanisms(), out.Mechanism.value) {
-			f.fault("sasl.mechanism", "migrator does not support %s, only %s: create a user with one of these mechanisms, or use a client certificate", out.Mechanism.value, oneOf(kafkaMechanisms()))
+			f.addProblem("sasl.mechanism", "migrator does not support %s, only %s: create a user with one of these mechanisms, or use a client certificate", out.Mechanism.value, oneOf(kafkaMechanisms()))
 			return nil
 		}
 	}
-	faults, complete := len(f.faults), out.hasCredentials()
+	faults, complete := len(f.problems), out.hasCredentials()
 	if f.readModule(out.JAASFile.value, kafkaSection); complete {
-		f.faults = f.faults[:faults] // the file's own login is not needed
+		f.problems = f.problems[:faults] // the file's own login is not needed
 	} else {
 		f.refuseCustomLogin()
 	}
-	if len(f.faults) == faults {
+	if len(f.problems) == faults {
 		f.credentials(&out)
 	}
-	if len(f.faults) > faults {
+	if len(f.problems) > faults {
 		return nil
 	}
 	return &out
@@ -42,7 +42,7 @@ func (r rawSASL) hasCredentials() bool {
 func (f *clientFile) refuseCustomLogin() {
 	for _, key := range []string{"sasl.login.class", loginHandlerKey, "sasl.client.callback.handler.class"} {
 		if class := strings.Replace(f.value(key).value, ".secured.", ".", 1); class != "" && class != kafkaHandler && class != strimziHandler {
-			f.fault(key, "not supported by migrator: a custom login requires a Java class; set the credentials under sasl in migrations.yaml instead")
+			f.addProblem(key, "not supported by migrator: a custom login requires a Java class; set the credentials under sasl in migrations.yaml instead")
 		}
 	}
 }
@@ -70,11 +70,11 @@ func (f *clientFile) password(out *rawSASL) {
 	switch {
 	case out.User.set && out.Password.set:
 	case f.module.Class == "":
-		f.fault(jaasKey, "missing, so the credentials are in a JAAS file: add them here, or set sasl: {jaas_file: ...} in migrations.yaml")
+		f.addProblem(jaasKey, "missing, so the credentials are in a JAAS file: add them here, or set sasl: {jaas_file: ...} in migrations.yaml")
 	case !out.User.set && f.option("username") == "":
-		f.fault(jaasKey, "it has no username=\"...\"")
+		f.addProblem(jaasKey, "it has no username=\"...\"")
 	case !out.Password.set && f.option("password") == "":
-		f.fault(jaasKey, "it has no password=\"...\"")
+		f.addProblem(jaasKey, "it has no password=\"...\"")
 	case !out.Password.set:
 		out.Password = f.secretOption("password")
 	}
@@ -92,7 +92,7 @@ func (f *clientFile) kerberos(out *rawSASL) {
 	if out.hasCredentials() {
 		return
 	}
-	faults := len(f.faults)
+	faults := len(f.problems)
 	out.Principal = orText(out.Principal, f.option("principal"))
 	if keytab := f.option("keyTab"); !out.Keytab.set && (f.enabled("useKeyTab") || !f.enabled("useTicketCache") || out.Principal.set) {
 		out.Keytab = f.locate(jaasKey, withoutFileType(keytab))
@@ -105,16 +105,16 @@ func (f *clientFile) kerberos(out *rawSASL) {
 	case otherCacheType.MatchString(cache) && out.hasCredentials():
 		f.warn(jaasKey, "ticketCache is ignored, because only files can be read: migrator uses the keytab")
 	case otherCacheType.MatchString(cache):
-		f.fault(jaasKey, "ticketCache has the type %s, but only files can be read: run kinit -c FILE:PATH", cache[:strings.Index(cache, ":")])
+		f.addProblem(jaasKey, "ticketCache has the type %s, but only files can be read: run kinit -c FILE:PATH", cache[:strings.Index(cache, ":")])
 	default:
 		out.TicketCache = orText(f.locate(jaasKey, cache), DefaultTicketCache)
 	}
 	switch {
-	case out.hasCredentials(), len(f.faults) > faults:
+	case out.hasCredentials(), len(f.problems) > faults:
 	case f.module.Class == "":
-		f.fault(jaasKey, "missing, so the Kerberos credentials are in a JAAS file: add them here, or set sasl: {jaas_file: ...} in migrations.yaml")
+		f.addProblem(jaasKey, "missing, so the Kerberos credentials are in a JAAS file: add them here, or set sasl: {jaas_file: ...} in migrations.yaml")
 	default:
-		f.fault(jaasKey, "it has neither principal=\"...\" with keyTab=\"...\" nor useTicketCache=true: add them, or sasl.mechanism here if the listener does not use GSSAPI")
+		f.addProblem(jaasKey, "it has neither principal=\"...\" with keyTab=\"...\" nor useTicketCache=true: add them, or sasl.mechanism here if the listener does not use GSSAPI")
 	}
 }
 

@@ -17,7 +17,7 @@ const scramLogin = `sasl.jaas.config=org.apache.kafka.common.security.scram.Scra
     password="hunter2";
 `
 
-func clientFile(t *testing.T, text string) string {
+func writeClientFile(t *testing.T, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "client.properties")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
@@ -26,7 +26,7 @@ func clientFile(t *testing.T, text string) string {
 	return path
 }
 
-// withKafka is the smallest migrations.yaml whose section kafka has this beside its version.
+// withKafka returns the minimal migrations.yaml with the given keys in place of kafka.bootstrap.
 func withKafka(t *testing.T, more string) string {
 	t.Helper()
 	data, err := os.ReadFile("testdata/minimal.good.yaml")
@@ -36,12 +36,12 @@ func withKafka(t *testing.T, more string) string {
 	return strings.Replace(string(data), `bootstrap: ["127.0.0.1:9092"]`, more, 1)
 }
 
-func TestAClientFileSaysHowToGetIn(t *testing.T) {
+func TestClientFile_ProvidesTLSAndSASL(t *testing.T) {
 	type tls = config.TLS
 	for name, c := range map[string]struct {
-		text, beside string
-		tls          func(from func(key string) *config.SecretSource) *config.TLS
-		sasl         *config.SASL // without its password
+		text, overrides string
+		tls             func(from func(key string) *config.SecretSource) *config.TLS
+		sasl            *config.SASL // without its password
 	}{
 		"SCRAM over TLS": {text: "security.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-512\nssl.truststore.location=/t.jks\nssl.truststore.password=x\n" + scramLogin,
 			tls: func(from func(string) *config.SecretSource) *tls {
@@ -57,16 +57,16 @@ func TestAClientFileSaysHowToGetIn(t *testing.T) {
 				return &tls{CA: "/ca.pem", Cert: "/me.pem", Key: "/me.pem"}
 			}},
 		"what migrations.yaml says counts first": {text: "security.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-512\nssl.truststore.location=/t.jks\nssl.truststore.password=x\n" + scramLogin,
-			beside: `, tls: {ca: /mine.pem, server_name: b1}, sasl: {user: ops}`,
-			tls:    func(func(string) *config.SecretSource) *tls { return &tls{CA: "/mine.pem", ServerName: "b1"} },
-			sasl:   &config.SASL{Mechanism: "SCRAM-SHA-512", User: "ops"}},
+			overrides: `, tls: {ca: /mine.pem, server_name: b1}, sasl: {user: ops}`,
+			tls:       func(func(string) *config.SecretSource) *tls { return &tls{CA: "/mine.pem", ServerName: "b1"} },
+			sasl:      &config.SASL{Mechanism: "SCRAM-SHA-512", User: "ops"}},
 		"Kerberos for others, a user for us": {text: "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=GSSAPI\n",
-			beside: `, sasl: {mechanism: PLAIN, user: ops, password: {env: P}}`, sasl: &config.SASL{Mechanism: "PLAIN", User: "ops"}},
+			overrides: `, sasl: {mechanism: PLAIN, user: ops, password: {env: P}}`, sasl: &config.SASL{Mechanism: "PLAIN", User: "ops"}},
 		"plain text": {text: "# nothing to say\nsecurity.protocol=PLAINTEXT\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			path := clientFile(t, c.text)
-			f, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: "`+path+`"`+c.beside)))
+			path := writeClientFile(t, c.text)
+			f, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: "`+path+`"`+c.overrides)))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -75,10 +75,10 @@ func TestAClientFileSaysHowToGetIn(t *testing.T) {
 			if c.tls != nil {
 				want.TLS = c.tls(func(key string) *config.SecretSource { return &config.SecretSource{File: path, Key: key} })
 			}
-			want.ClientProperties, want.Overrides = path, c.beside != ""
+			want.ClientProperties, want.Overrides = path, c.overrides != ""
 			if got.SASL != nil {
 				password := &config.SecretSource{File: path, Key: "sasl.jaas.config"}
-				if strings.Contains(c.beside, "env: P") {
+				if strings.Contains(c.overrides, "env: P") {
 					password = &config.SecretSource{Env: "P"}
 				}
 				if diff := cmp.Diff(password, got.SASL.Password); diff != "" {
@@ -93,7 +93,7 @@ func TestAClientFileSaysHowToGetIn(t *testing.T) {
 	}
 }
 
-func TestWhatAClientFileCannotDoIsRefusedByName(t *testing.T) {
+func TestClientFile_RejectsUnsupportedConfigs(t *testing.T) {
 	const user = "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\n"
 	for text, want := range map[string]string{
 		"security.protocol=SASL_SSL\n" + scramLogin:                                                "or sasl.mechanism here if the listener does not use GSSAPI",
@@ -108,7 +108,7 @@ func TestWhatAClientFileCannotDoIsRefusedByName(t *testing.T) {
 		"security.protocol=SSL\nssl.truststore.location=t.jks\n":     `:2:1: ssl.truststore.location: "t.jks" is neither beside this file nor in the working directory: write an absolute path`,
 		"security.protocol=\\u00zz\n":                                "client.properties: line 1: ",
 	} {
-		path := clientFile(t, text)
+		path := writeClientFile(t, text)
 		_, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: `+path)))
 		if err == nil || !strings.Contains(err.Error(), "migrations[0].kafka.client_properties: "+path) || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s\ngot  %v\nwant %s", text, err, want)
@@ -123,16 +123,16 @@ func TestWhatAClientFileCannotDoIsRefusedByName(t *testing.T) {
 	}
 }
 
-func TestAClientFileNamesBrokersToo(t *testing.T) {
-	path := clientFile(t, "bootstrap.servers=b1:9092, b2:9092\nsecurity.protocol=PLAINTEXT\n")
+func TestClientFile_ProvidesBootstrapServers(t *testing.T) {
+	path := writeClientFile(t, "bootstrap.servers=b1:9092, b2:9092\nsecurity.protocol=PLAINTEXT\n")
 	f, err := config.Parse("f.yaml", []byte(withKafka(t, `client_properties: `+path)))
 	if err != nil || !cmp.Equal(f.Migrations[0].Kafka.Bootstrap, []string{"b1:9092", "b2:9092"}) {
 		t.Errorf("bootstrap %v, %v", f.Migrations, err)
 	}
 }
 
-func TestAClientFileIsALogin(t *testing.T) {
-	path := clientFile(t, "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n"+scramLogin+
+func TestLoadLogin_AcceptsClientFile(t *testing.T) {
+	path := writeClientFile(t, "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n"+scramLogin+
 		"zookeeper.ssl.client.enable=true\nzookeeper.ssl.keystore.location=/zk.p12\nzookeeper.ssl.keystore.password=x\nzookeeper.ssl.truststore.location=/ca.pem\n")
 	login, err := config.LoadLogin(path)
 	if err != nil {
@@ -156,7 +156,7 @@ func TestClientFile_WarnsOfEachIgnoredSecurityConfig(t *testing.T) {
 		scram + strings.Replace(scramLogin, ";", " retries=\"3\";", 1):                       "the option retries is ignored",
 		"ssl.truststore.location=/t.jks\n":                                                   "security.protocol: missing, so migrator and Kafka's tools use PLAINTEXT",
 	} {
-		f, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: `+clientFile(t, text))))
+		f, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: `+writeClientFile(t, text))))
 		warnings := fmt.Sprint(f.Warnings)
 		if err != nil || !strings.Contains(warnings, want) || want == "" && len(f.Warnings) > 0 || strings.Contains(warnings, "hunter2") {
 			t.Errorf("%s\ngot %v, %s\nwant %q", text, err, warnings, want)
@@ -165,7 +165,7 @@ func TestClientFile_WarnsOfEachIgnoredSecurityConfig(t *testing.T) {
 }
 
 func TestClientFile_ACustomLoginIsIgnoredIfMigrationsYAMLHasEveryValue(t *testing.T) {
-	path := clientFile(t, "security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\nsasl.login.callback.handler.class=org.x.H\nsasl.jaas.config=org.x.M required metadataServerUrls=\"x\";\n")
+	path := writeClientFile(t, "security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\nsasl.login.callback.handler.class=org.x.H\nsasl.jaas.config=org.x.M required metadataServerUrls=\"x\";\n")
 	f, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: `+path+`, sasl: {token_url: "https://idp/token", client_id: me, client_secret: {env: S}}`)))
 	if err != nil || f.Migrations[0].Kafka.SASL.OAuth.ClientID != "me" {
 		t.Error(err)
@@ -173,9 +173,9 @@ func TestClientFile_ACustomLoginIsIgnoredIfMigrationsYAMLHasEveryValue(t *testin
 }
 
 func TestJAASFile_GivesTheCredentialsOfBothServices(t *testing.T) {
-	jaas := clientFile(t, "KafkaClient { com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true; };\r\n"+
+	jaas := writeClientFile(t, "KafkaClient { com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true; };\r\n"+
 		"Client { org.apache.zookeeper.server.auth.DigestLoginModule required username=\"kafka\" password=\"hunter2\"; };\r\n")
-	login, err := config.LoadLogin(clientFile(t, "zookeeper: {sasl: {jaas_file: "+jaas+"}}\nkafka: {sasl: {jaas_file: "+jaas+"}}\n"))
+	login, err := config.LoadLogin(writeClientFile(t, "zookeeper: {sasl: {jaas_file: "+jaas+"}}\nkafka: {sasl: {jaas_file: "+jaas+"}}\n"))
 	if err != nil {
 		t.Fatal(err)
 	}

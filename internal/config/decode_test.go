@@ -11,8 +11,8 @@ import (
 	"migrator/internal/config"
 )
 
-// changed is the smallest migrations.yaml with some texts replaced: old, new, old, new.
-func changed(t *testing.T, pairs ...string) string {
+// editMinimal returns the minimal migrations.yaml with replacements, given as old, new pairs.
+func editMinimal(t *testing.T, pairs ...string) string {
 	t.Helper()
 	data, err := os.ReadFile("testdata/minimal.good.yaml")
 	if err != nil {
@@ -28,9 +28,9 @@ func changed(t *testing.T, pairs ...string) string {
 	return text
 }
 
-// refused checks that a text has these problems and no others, each told by the end
-// of its line: "3:7: path: message".
-func refused(t *testing.T, text string, want ...string) {
+// assertProblems checks that text has exactly the given problems. Each is written without the file
+// name: "3:7: path: message".
+func assertProblems(t *testing.T, text string, want ...string) {
 	t.Helper()
 	_, err := config.Parse("f", []byte(text))
 	got := ""
@@ -51,8 +51,8 @@ const (
 	brokerList = "    brokers:\n      - id: 0\n        host: 127.0.0.1\n        commands: {stop: [lab, stop, --slowly, \"{id}\"]}\n"
 )
 
-func TestAllUnknownKeysAreNamedWithWhatIsMeant(t *testing.T) {
-	refused(t, changed(t,
+func TestParse_SuggestsFixesForUnknownKeys(t *testing.T) {
+	assertProblems(t, editMinimal(t,
 		"properties: /lab/broker-{id}.properties", "propertys: /lab/broker-{id}.properties\n      heap: 4g",
 		hostKey, hostKey+"        key_file: /k\n        broker_id: 0\n",
 		approve, "    gates: {good_polls: 0, timeout: 3, poll-interval: 1s}\n    hook: {freeze: [x]}\n    max_unavailable: 3s\n"),
@@ -68,22 +68,22 @@ func TestAllUnknownKeysAreNamedWithWhatIsMeant(t *testing.T) {
 		"41:5: migrations[0].max_unavailable: unknown key here: it belongs under drill")
 }
 
-func TestAKeyThatStandsTwiceIsNamed(t *testing.T) {
-	refused(t, changed(t, approve, approve+"    soak: []\n"),
+func TestParse_RejectsDuplicateKey(t *testing.T) {
+	assertProblems(t, editMinimal(t, approve, approve+"    soak: []\n"),
 		"37:5: migrations[0].soak: duplicate key, first defined on line 35: keep only one")
 }
 
-// What a comma cuts off may be the rest of a password, so it is not shown.
-func TestTextThatEndsAtACommaIsNamedWithoutTheRest(t *testing.T) {
-	refused(t, changed(t,
+// The text after the comma may be part of a password, so the error must omit it.
+func TestParse_ErrorOmitsTextAfterUnquotedComma(t *testing.T) {
+	assertProblems(t, editMinimal(t,
 		kafkaLine, `    kafka: {version: 3.9.2, bootstrap: ["127.0.0.1:9092"], sasl: {mechanism: PLAIN, user: me, password: {file: /run/hunter,2secret}}}`,
 		approve, "    waivers: [{code: MIG283, reason: old topics, unused}]\n"),
 		"4:95: migrations[0].kafka.sasl.password: exactly one source is required: specify where it is stored: {env: NAME}, {file: /path} or {command: [argv]}",
 		"36:50: migrations[0].waivers[0].reason: the value ends at the comma: put the whole value in quotes")
 }
 
-func TestAPartOfTheWrongKindIsShownTheRightForm(t *testing.T) {
-	refused(t, changed(t, brokerList, "    brokers: [b1, b2]\n",
+func TestParse_ShowsExampleForWrongType(t *testing.T) {
+	assertProblems(t, editMinimal(t, brokerList, "    brokers: [b1, b2]\n",
 		approve, "    waivers: [MIG283]\n    gates: 3\n    hooks: [puppet]\n    notify: {receivers: pager}\n"),
 		"27:15: migrations[0].brokers[0]: found a single value, expected a mapping: write {id: 1, host: b1}",
 		"27:19: migrations[0].brokers[1]: found a single value, expected a mapping: write {id: 1, host: b1}",
@@ -93,9 +93,9 @@ func TestAPartOfTheWrongKindIsShownTheRightForm(t *testing.T) {
 		`36:25: migrations[0].notify.receivers: found a single value, expected a list: write - {name: pager, kind: webhook, url: "https://pager.example.org/in"}`)
 }
 
-// Each pair is another way to write the same file.
-func TestOtherClearFormsMeanTheSame(t *testing.T) {
-	want := parsed(t, changed(t))
+// Each case is an equivalent notation of the same file.
+func TestParse_AcceptsEquivalentNotations(t *testing.T) {
+	want := mustParse(t, editMinimal(t))
 	for name, pairs := range map[string][]string{
 		"a word for the access":             {"access: {kind: local}", "access: local"},
 		"a mapping for soak":                {soak, "soak: {dual-write: 5s}"},
@@ -118,7 +118,7 @@ func TestOtherClearFormsMeanTheSame(t *testing.T) {
         listener.name.CONTROLLER.sasl.jaas: "${file:/secret:{id}}"`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := parsed(t, changed(t, pairs...))
+			got := mustParse(t, editMinimal(t, pairs...))
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("it means something else (-want +got):\n%s", diff)
 			}
@@ -126,8 +126,8 @@ func TestOtherClearFormsMeanTheSame(t *testing.T) {
 	}
 }
 
-// parsed is the only migration of a text, without the places where things stand.
-func parsed(t *testing.T, text string) config.Migration {
+// mustParse returns the only migration in text, without its source position.
+func mustParse(t *testing.T, text string) config.Migration {
 	t.Helper()
 	f, err := config.Parse("f", []byte(text))
 	if err != nil {
@@ -138,19 +138,19 @@ func parsed(t *testing.T, text string) config.Migration {
 	return m
 }
 
-func TestACanaryCanBeSwitchedOffInAWord(t *testing.T) {
-	if m := parsed(t, changed(t, approve, "    canary: false\n")); !m.Canary.Off || m.Canary.Topic != "__migrator_canary" {
+func TestParse_FalseDisablesCanary(t *testing.T) {
+	if m := mustParse(t, editMinimal(t, approve, "    canary: false\n")); !m.Canary.Off || m.Canary.Topic != "__migrator_canary" {
 		t.Errorf("got %+v", m.Canary)
 	}
 }
 
-func TestAnotherFileIsNamedAsOne(t *testing.T) {
+func TestParse_RejectsUnrelatedFile(t *testing.T) {
 	for _, text := range []string{"hello world\n", "broker.id=1\nlog.dirs=/x\n", "- a\n- b\n"} {
-		refused(t, text, "1:1: this is not a migrations.yaml file, which starts with `migrations:` followed by `- name: ...`; `migrator init` generates one")
+		assertProblems(t, text, "1:1: this is not a migrations.yaml file, which starts with `migrations:` followed by `- name: ...`; `migrator init` generates one")
 	}
 }
 
-func TestAliasesWithoutEndAreRefused(t *testing.T) {
+func TestParse_LimitsAliasExpansion(t *testing.T) {
 	text := "x-a: &a [x, x, x, x, x, x, x, x]\n"
 	for c := 'b'; c < 'k'; c++ {
 		text += "x-" + string(c) + ": &" + string(c) + " [" + strings.Repeat("*"+string(c-1)+", ", 8) + "x]\n"
@@ -161,19 +161,19 @@ func TestAliasesWithoutEndAreRefused(t *testing.T) {
 	}
 }
 
-func TestAFaultOfManyNodesIsSaidOnce(t *testing.T) {
+func TestParse_ReportsSharedNodeErrorOnce(t *testing.T) {
 	brokers := "    brokers:\n"
 	for i := range 60 {
 		brokers += fmt.Sprintf("      - {id: %d, host: b%d}\n", i, i)
 	}
-	refused(t, changed(t, brokerList, brokers, "      logs: none\n", "", "/lab/broker-{id}.properties", "config/{id}.properties", `"/lab/data-{id}"`, `"data-{id}"`),
+	assertProblems(t, editMinimal(t, brokerList, brokers, "      logs: none\n", "", "/lab/broker-{id}.properties", "config/{id}.properties", `"/lab/data-{id}"`, `"data-{id}"`),
 		`5:5: migrations[0].broker_defaults.logs: missing: a list of absolute paths, one command such as [journalctl, -u, kafka, -o, cat, -f, -n, "0"], or none (60 brokers)`,
 		`7:19: migrations[0].broker_defaults.properties: "config/0.properties" is not an absolute path: start it with /, such as /etc/kafka/0.properties`,
 		`16:18: migrations[0].controller_defaults.log_dirs[0]: "data-3001" is not an absolute path: start it with /, such as /etc/kafka/data-3001`)
 }
 
-func TestEachPlaceThatInitLeftOpenIsNamedOnce(t *testing.T) {
-	refused(t, changed(t, "properties: /lab/broker-{id}.properties", "properties: # FILL IN: the properties file that each broker starts with; such as /x",
+func TestParse_ReportsEachInitPlaceholderOnce(t *testing.T) {
+	assertProblems(t, editMinimal(t, "properties: /lab/broker-{id}.properties", "properties: # FILL IN: the properties file that each broker starts with; such as /x",
 		"access: {kind: local}", "access:\n        kind: # FILL IN: how this program reaches them; such as local",
 		"kill: [lab, kill, \"{id}\"]", "kill: # FILL IN: used only by the crash drill; such as [x]",
 		"- {id: 3001, host: 127.0.0.1, port: 19093}", "- id: 3001\n        host: # FILL IN: the machine; such as c1"),

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// units are those that people write, by what all their words begin with.
-var units = map[string]time.Duration{
+// durationUnits maps unit names, in the singular, to durations.
+var durationUnits = map[string]time.Duration{
 	"ms": time.Millisecond, "msec": time.Millisecond, "millisecond": time.Millisecond,
 	"s": time.Second, "sec": time.Second, "second": time.Second,
 	"m": time.Minute, "min": time.Minute, "minute": time.Minute,
@@ -17,24 +17,24 @@ var units = map[string]time.Duration{
 }
 
 var (
-	spanPart  = regexp.MustCompile(`(\d+(?:\.\d+)?)\s*([a-z]+)[\s,]*`)
-	spanWhole = regexp.MustCompile(`^(?:\d+(?:\.\d+)?\s*[a-z]+[\s,]*)+$`)
+	durationPartPattern = regexp.MustCompile(`(\d+(?:\.\d+)?)\s*([a-z]+)[\s,]*`)
+	durationPattern     = regexp.MustCompile(`^(?:\d+(?:\.\d+)?\s*[a-z]+[\s,]*)+$`)
 )
 
-// parseSpan reads a time as Go writes it, and as people do: 3d, 72 hours, 1h 30min, 0.
+// parseSpan parses a duration in Go syntax or in an informal form: 3d, 72 hours, 1h 30min, 0.
 func parseSpan(text string) (time.Duration, bool) {
 	if d, err := time.ParseDuration(text); err == nil {
 		return d, true
 	}
 	text = strings.ToLower(strings.TrimSpace(text))
-	if !spanWhole.MatchString(text) {
+	if !durationPattern.MatchString(text) {
 		return 0, false
 	}
 	var sum time.Duration
-	for _, part := range spanPart.FindAllStringSubmatch(text, -1) {
-		unit, ok := units[part[2]]
+	for _, part := range durationPartPattern.FindAllStringSubmatch(text, -1) {
+		unit, ok := durationUnits[part[2]]
 		if !ok {
-			unit, ok = units[strings.TrimSuffix(part[2], "s")]
+			unit, ok = durationUnits[strings.TrimSuffix(part[2], "s")]
 		}
 		n, err := strconv.ParseFloat(part[1], 64)
 		if !ok || err != nil || n*float64(unit) > float64(1<<62) {

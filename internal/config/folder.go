@@ -8,15 +8,15 @@ import (
 	"strings"
 )
 
-// loadFolder reads all YAML files of a folder as one configuration, in the order
-// of their names: a file for each cluster, and perhaps one for the service.
-func loadFolder(folder string) (File, error) {
-	files, err := yamlFiles(folder)
+// loadFolder loads all YAML files in a directory as one configuration, in name order. Typically
+// there is one file per cluster, and optionally one for the service.
+func loadFolder(dir string) (File, error) {
+	files, err := yamlFiles(dir)
 	if err != nil {
 		return File{}, fmt.Errorf("read configuration: %w", err)
 	}
 	var parts []configFile
-	users := map[string]bool{} // the people of the service may have their file beside the clusters'
+	users := map[string]bool{} // the users file may be in the same directory
 	for _, file := range files {
 		data, err := readBounded(file)
 		if err != nil {
@@ -26,28 +26,29 @@ func loadFolder(folder string) (File, error) {
 		parts, users[filepath.Clean(p.raw.Service.Users.value)] = append(parts, p), true
 	}
 	parts = slices.DeleteFunc(parts, func(p configFile) bool {
-		whole, err := filepath.Abs(p.c.file)
-		return err == nil && users[whole]
+		absPath, err := filepath.Abs(p.c.file)
+		return err == nil && users[absPath]
 	})
 	if len(parts) == 0 {
-		return File{}, &Problems{Path: folder, List: []Problem{{Line: 1, Column: 1, Message: "this directory contains no .yaml file: add one for each cluster"}}}
+		return File{}, &Problems{Path: dir, List: []Problem{{Line: 1, Column: 1, Message: "this directory contains no .yaml file: add one for each cluster"}}}
 	}
-	return judge(folder, parts)
+	return judge(dir, parts)
 }
 
-// yamlFiles leaves out what editors and version control hide.
-func yamlFiles(folder string) ([]string, error) {
-	entries, err := os.ReadDir(folder) // sorted
+// yamlFiles lists the YAML files in dir. It skips hidden files, such as those of editors and
+// version control.
+func yamlFiles(dir string) ([]string, error) {
+	entries, err := os.ReadDir(dir) // sorted
 	if err != nil {
 		return nil, err
 	}
 	var out []string
 	for _, e := range entries {
-		path := filepath.Join(folder, e.Name())
+		path := filepath.Join(dir, e.Name())
 		if ext := filepath.Ext(path); ext != ".yaml" && ext != ".yml" || strings.HasPrefix(e.Name(), ".") {
 			continue
 		}
-		info, err := os.Stat(path) // a mounted ConfigMap has links
+		info, err := os.Stat(path) // follows the symlinks of a mounted ConfigMap
 		if err != nil {
 			return nil, err
 		}

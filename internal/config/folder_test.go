@@ -11,7 +11,7 @@ import (
 	"migrator/internal/config"
 )
 
-// clusterFile is a whole migrations.yaml for a cluster on hosts of its own.
+// clusterFile returns a complete migrations.yaml for a cluster with unique hosts.
 func clusterFile(t *testing.T, name, more string) string {
 	t.Helper()
 	data, err := os.ReadFile("testdata/minimal.good.yaml")
@@ -22,28 +22,28 @@ func clusterFile(t *testing.T, name, more string) string {
 	return more + text
 }
 
-func folderOf(t *testing.T, files map[string]string) string {
+func writeConfigDir(t *testing.T, files map[string]string) string {
 	t.Helper()
-	folder := t.TempDir()
+	dir := t.TempDir()
 	for name, text := range files {
-		if err := os.WriteFile(filepath.Join(folder, name), []byte(strings.ReplaceAll(text, "FOLDER", folder)), 0o600); err != nil {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(strings.ReplaceAll(text, "FOLDER", dir)), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	return folder
+	return dir
 }
 
-func TestAFolderIsOneConfiguration(t *testing.T) {
+func TestLoad_MergesDirectory(t *testing.T) {
 	const users = "service: {users: FOLDER/people.yaml}\n"
-	folder := folderOf(t, map[string]string{
+	dir := writeConfigDir(t, map[string]string{
 		"20-orders.yaml": clusterFile(t, "orders", ""), "10-payments.yml": clusterFile(t, "payments", ""),
 		"service.yaml": users, "people.yaml": "- {name: ann}\n",
 		".hidden.yaml": "[", "orders.yaml.bak": "[", "notes.txt": "[",
 	})
-	if err := os.Mkdir(filepath.Join(folder, "old.yaml"), 0o700); err != nil {
+	if err := os.Mkdir(filepath.Join(dir, "old.yaml"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	f, err := config.Load(folder)
+	f, err := config.Load(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,16 +54,16 @@ func TestAFolderIsOneConfiguration(t *testing.T) {
 	if diff := cmp.Diff([]string{"payments of 10-payments.yml", "orders of 20-orders.yaml"}, names); diff != "" {
 		t.Errorf("migrations differ (-want +got):\n%s", diff)
 	}
-	if f.Path != folder || f.Service.Users != filepath.Join(folder, "people.yaml") {
+	if f.Path != dir || f.Service.Users != filepath.Join(dir, "people.yaml") {
 		t.Errorf("path %s, users %s", f.Path, f.Service.Users)
 	}
 }
 
-func TestFaultsOfAFolderNameTheirFiles(t *testing.T) {
+func TestLoad_DirectoryErrorsNameTheFile(t *testing.T) {
 	payments := clusterFile(t, "payments", "")
 	for name, c := range map[string]struct {
 		files map[string]string
-		want  []string // each its own line
+		want  []string // one per line of the error
 	}{
 		"one name twice": {map[string]string{"a.yaml": payments, "b.yaml": strings.Replace(clusterFile(t, "orders", ""), "name: orders", "name: payments", 1)},
 			[]string{`/b.yaml:2:11: migrations[0].name: "payments" is already the name of migrations[0] of FOLDER/a.yaml`}},
@@ -79,14 +79,14 @@ func TestFaultsOfAFolderNameTheirFiles(t *testing.T) {
 		"two who approve": {map[string]string{"a.yaml": payments + "    approvals: 2\n", "b.yaml": clusterFile(t, "orders", "")}, []string{"/a.yaml:37:16: migrations[0].approvals: two approvals require individual"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			folder := folderOf(t, c.files)
-			_, err := config.Load(folder)
+			dir := writeConfigDir(t, c.files)
+			_, err := config.Load(dir)
 			if err == nil {
 				t.Fatal("accepted")
 			}
 			lines := strings.Split(err.Error(), "\n")
 			for i, want := range c.want {
-				if len(lines) != len(c.want) || !strings.HasPrefix(lines[i], folder+strings.ReplaceAll(want, "FOLDER", folder)) {
+				if len(lines) != len(c.want) || !strings.HasPrefix(lines[i], dir+strings.ReplaceAll(want, "FOLDER", dir)) {
 					t.Errorf("got  %s\nwant %s", err, want)
 				}
 			}

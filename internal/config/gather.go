@@ -10,14 +10,15 @@ import (
 	"strings"
 )
 
-// nodePath is a key of one node: the migration, the role, and the key.
+// nodePath matches the path of a node's key. It captures the migration, the role and the key.
 var nodePath = regexp.MustCompile(`^(migrations\[\d+\]\.)(broker|controller)s\[\d+\]\.(.+)$`)
 
-// few nodes with one fault are named one by one.
-const few = 3
+// maxUngrouped is the largest number of nodes for which the same problem is reported separately.
+const maxUngrouped = 3
 
-// groupedProblems is every problem in the order of its place. What nodes share is said once,
-// where one line would mend it, and so is each place that migrator init left open.
+// groupedProblems returns all problems, sorted by position. A problem that nodes share is reported
+// once, at the line that would fix it. Each unfilled placeholder from migrator init is also
+// reported once.
 func (c *checker) groupedProblems() []Problem {
 	groups := map[string][]Problem{}
 	var order []string
@@ -33,7 +34,7 @@ func (c *checker) groupedProblems() []Problem {
 	}
 	var out []Problem
 	for _, key := range order {
-		for _, p := range c.common(groups[key]) {
+		for _, p := range c.collapseGroup(groups[key]) {
 			if c.open[p.Line] {
 				p.Message = "not filled in yet"
 			}
@@ -42,19 +43,19 @@ func (c *checker) groupedProblems() []Problem {
 			}
 		}
 	}
-	return inOrder(out)
+	return sortByPosition(out)
 }
 
-// common is one problem in place of the same one at many nodes.
-func (c *checker) common(group []Problem) []Problem {
+// collapseGroup replaces identical problems on many nodes with a single problem.
+func (c *checker) collapseGroup(group []Problem) []Problem {
 	p, m := group[0], nodePath.FindStringSubmatch(group[0].Path)
 	if m == nil {
 		return group
 	}
 	defaults := m[1] + m[2] + "_defaults." + m[3]
-	at, empty := locate(c.doc, defaults) // a value there would have been taken
+	at, empty := locate(c.doc, defaults) // if the key had a value, the nodes would have inherited it
 	first, _, _ := strings.Cut(m[3], ".")
-	_, shareable := find(keysIn(reflect.TypeFor[rawSettings]()), first)
+	_, shareable := findField(yamlFields(reflect.TypeFor[rawSettings]()), first)
 	all := len(group) > 1 && len(group) == c.sizes[m[1]+m[2]+"s"]
 	switch {
 	case shareable && c.isSpoilt(defaults):
@@ -64,7 +65,7 @@ func (c *checker) common(group []Problem) []Problem {
 		if len(group) > 1 {
 			p.Message += fmt.Sprintf(" (%d %ss)", len(group), m[2])
 		}
-	case len(group) > few:
+	case len(group) > maxUngrouped:
 		p.Message += fmt.Sprintf(" (and %d more %ss)", len(group)-1, m[2])
 	default:
 		return group
@@ -72,21 +73,21 @@ func (c *checker) common(group []Problem) []Problem {
 	return []Problem{p}
 }
 
-func inOrder(list []Problem) []Problem {
+func sortByPosition(list []Problem) []Problem {
 	slices.SortStableFunc(list, func(a, b Problem) int { return cmp.Or(a.Line-b.Line, a.Column-b.Column) })
 	return list
 }
 
-// placeholderPattern is a key without a value that migrator init marked.
+// placeholderPattern matches an empty key that migrator init marked with FILL IN.
 var placeholderPattern = regexp.MustCompile(`^\s*(?:-\s+)?[\w.-]+:\s*# FILL IN:`)
 
-// placeholderLines are the lines of those that are still as they were.
+// placeholderLines returns the line numbers of the placeholders that are still unfilled.
 func placeholderLines(data []byte) map[int]bool {
-	open := map[int]bool{}
+	unfilled := map[int]bool{}
 	for i, line := range bytes.Split(data, []byte("\n")) {
 		if placeholderPattern.Match(line) {
-			open[i+1] = true
+			unfilled[i+1] = true
 		}
 	}
-	return open
+	return unfilled
 }

@@ -1,31 +1,31 @@
 package config
 
-// Key is what the manual says of one key. Every key that a file can have needs one:
-// a test walks the raw types.
+// Key documents one configuration key for the manual. A test walks the raw types to verify that
+// every key has an entry.
 type Key struct {
-	Path    string // below what its section is about; [] stands for each entry of a list
-	Form    string // one of the forms that docs/reference/configuration.md explains, or the words it takes
-	Default string // a value in backticks, or words; needed: it has none and must be there
+	Path    string // relative to the section; [] denotes each entry of a list
+	Form    string // a form from docs/reference/configuration.md, or the allowed values
+	Default string // a value in backticks, a description, or requiredKey
 	Meaning string
-	Example string // its value, as YAML
+	Example string // a value in YAML
 }
 
-// KeySection is keys that stand together.
+// KeySection is a group of related keys.
 type KeySection struct {
 	Title string
 	Intro string
 	Keys  []Key
 }
 
-const needed = "required"
+const requiredKey = "required"
 
-// KeySections explain every key of migrations.yaml and of the users' file, in the
-// order of these files. Keys that several places have, such as tls, are explained once.
+// KeySections documents every key of migrations.yaml and of the users file, in file order. Keys
+// that occur in several sections, such as tls, are documented once.
 func KeySections() []KeySection {
 	return []KeySection{
 		{"Top-level keys", "", []Key{
 			{"service", "keys", "", "Service settings: users, roles and login.", ""},
-			{"migrations", "list", needed, "One entry for each cluster.", ""},
+			{"migrations", "list", requiredKey, "One entry for each cluster.", ""},
 		}},
 		{"`service`: authentication and roles", "Without this section, a single `MIGRATOR_TOKEN` grants full access. If no token is set either, the service listens only on the loopback interface and requires no authentication.", []Key{
 			{"service.users", "path", "", "The file that lists users with their roles and tokens. See [The users file](#the-users-file).", "/etc/migrator/users.yaml"},
@@ -33,20 +33,20 @@ func KeySections() []KeySection {
 			{"service.url", "address", "", "The URL at which users reach the dashboard, usually through a reverse proxy. It may have a path prefix. `service.login` requires it.", "https://migrator.example.com"},
 			{"service.trusted_proxies", "list", "", "IP addresses or CIDR ranges of reverse proxies that may report the client's address in `X-Forwarded-For`. A proxy on the service's host is trusted when `service.url` is not a loopback URL.", "[10.0.4.7, 10.0.5.0/24]"},
 			{"service.login", "keys", "", "Enables dashboard login with OpenID Connect. Register `URL/login/callback` as the redirect URI at the provider.", ""},
-			{"service.login.issuer", "address", needed, "The provider's issuer URL, with `https`. A trailing slash may be present or missing.", "https://sso.example.com/realms/ops"},
-			{"service.login.client_id", "text", needed, "The client ID of this service at the provider.", "migrator"},
+			{"service.login.issuer", "address", requiredKey, "The provider's issuer URL, with `https`. A trailing slash may be present or missing.", "https://sso.example.com/realms/ops"},
+			{"service.login.client_id", "text", requiredKey, "The client ID of this service at the provider.", "migrator"},
 			{"service.login.client_secret", "secret", "a public client", "The client secret for `client_id`.", "{env: LOGIN_SECRET}"},
 			{"service.login.name", "text", "`email`", "The claim that identifies a user in the journal.", "preferred_username"},
 			{"service.login.claim", "text", "`groups`", "The claim that determines roles, from the ID token or the userinfo endpoint. Use dots for a nested claim.", "realm_access.roles"},
 			{"service.login.scopes", "list", "", "Scopes to request in addition to `openid`, `profile` and `email`. Okta and Dex return groups only on request.", "[groups]"},
-			{"service.login.roles", "list", needed, "Maps claim values to roles. A user with none of the values is denied access.", ""},
-			{"service.login.roles[].value", "text", needed, "A value of the claim.", "kafka-admins"},
-			{"service.login.roles[].role", "`viewer`, `operator`, `approver`", needed, "The role for users with that value. If several values match, the most privileged role applies.", "approver"},
+			{"service.login.roles", "list", requiredKey, "Maps claim values to roles. A user with none of the values is denied access.", ""},
+			{"service.login.roles[].value", "text", requiredKey, "A value of the claim.", "kafka-admins"},
+			{"service.login.roles[].role", "`viewer`, `operator`, `approver`", requiredKey, "The role for users with that value. If several values match, the most privileged role applies.", "approver"},
 		}},
 		{"`migrations[]`: the cluster", "", []Key{
-			{"name", "text", needed, "The name of this migration. It is used in commands and on the dashboard, and you type it to confirm irreversible plans. Up to 63 letters, digits, dots, dashes and underscores.", "payments"},
+			{"name", "text", requiredKey, "The name of this migration. It is used in commands and on the dashboard, and you type it to confirm irreversible plans. Up to 63 letters, digits, dots, dashes and underscores.", "payments"},
 			{"zookeeper", "keys", "", "The ZooKeeper ensemble. Omit it for a cluster that already runs on KRaft. Such an entry is used only by [`migrator quorum`](../quorum.md), can have any number of controllers, and needs no `brokers`, `logs`, `log_dirs`, `format` or `kill`.", ""},
-			{"zookeeper.connect", "text", needed, "The same value as the brokers' `zookeeper.connect`. Write the chroot once, at the end.", "zk1:2181,zk2:2181,zk3:2181/kafka"},
+			{"zookeeper.connect", "text", requiredKey, "The same value as the brokers' `zookeeper.connect`. Write the chroot once, at the end.", "zk1:2181,zk2:2181,zk3:2181/kafka"},
 			{"zookeeper.client_properties", "path", "", "The file that Kafka's tools use to connect to ZooKeeper (`--zk-tls-config-file`), as an alternative to `tls`. Its keys start with `zookeeper.ssl.`", ""},
 			{"zookeeper.tls", "keys", "no TLS", "TLS for migrator's connection to ZooKeeper. See [`tls`](#tls).", "{ca: /etc/migrator/ca.pem}"},
 			{"zookeeper.sasl", "keys", "no authentication", "The SASL credentials of migrator. See [`sasl`](#sasl).", "{user: kafka, password: {env: ZOOKEEPER_PASSWORD}}"},
@@ -55,9 +55,9 @@ func KeySections() []KeySection {
 			{"zookeeper.retire.quiet", "time", "`1h`", "How long ZooKeeper must have had no client other than the service. Sessions are listed every `gates.poll_interval`, so a shorter session can be missed. A service restart resets the timer. Use `24h` if nightly jobs may use ZooKeeper.", "24h"},
 			{"zookeeper.retire.access", "keys", "", "How to access each server in `zookeeper.connect`. See [`access`](#access). Required if `stop` is set.", "{kind: ssh, become: [sudo, -n]}"},
 			{"zookeeper.retire.stop", "argv", "an operator stops the servers", "Stops a server permanently. It must be safe to run twice. Placeholders: `{host}`, `{port}`, and `{id}`, the server's position in `zookeeper.connect`, starting at 1.", "[systemctl, disable, --now, zookeeper]"},
-			{"kafka", "keys", needed, "The Kafka version, and how migrator connects to the brokers.", ""},
-			{"kafka.version", "text", needed, "The version that the brokers run at the start, as major.minor.patch. Preflight verifies it. Do not change it when migrator installs `software`.", "3.9.2"},
-			{"kafka.bootstrap", "list of `host:port`", needed, "Two or more brokers for the initial connection, on a listener that migrator may use.", `["b1:9092", "b2:9092"]`},
+			{"kafka", "keys", requiredKey, "The Kafka version, and how migrator connects to the brokers.", ""},
+			{"kafka.version", "text", requiredKey, "The version that the brokers run at the start, as major.minor.patch. Preflight verifies it. Do not change it when migrator installs `software`.", "3.9.2"},
+			{"kafka.bootstrap", "list of `host:port`", requiredKey, "Two or more brokers for the initial connection, on a listener that migrator may use.", `["b1:9092", "b2:9092"]`},
 			{"kafka.client_properties", "path", "", "The file that Kafka's tools use to connect (`--command-config`), as an alternative to `tls` and `sasl`. If those keys are also set, they take precedence. `bootstrap` defaults to the file's `bootstrap.servers`.", ""},
 			{"kafka.tls", "keys", "no TLS", "TLS for migrator's connections to the brokers. See [`tls`](#tls).", "{ca: /etc/migrator/ca.pem}"},
 			{"kafka.sasl", "keys", "no authentication", "The SASL credentials of migrator. See [`sasl`](#sasl).", "{mechanism: SCRAM-SHA-512, user: migrator, password: {env: KAFKA_PASSWORD}}"},
@@ -72,43 +72,43 @@ func KeySections() []KeySection {
 			{"quorum.sasl", "keys", "no authentication", "The SASL credentials of migrator for the controllers. SCRAM is not possible. See [`sasl`](#sasl). Required if the controller listener uses SASL.", ""},
 		}},
 		{"`brokers` and `controllers`", "One entry can describe many nodes: `{id: 1-60, host: \"kafka[01:60].example.com\", rack: [a, b, c]}`. An entry can also override any key of [`broker_defaults`](#broker_defaults-and-controller_defaults).", []Key{
-			{"brokers", "list", needed, "Every broker of the cluster.", ""},
-			{"brokers[].id", "number, range", needed, "The broker's `broker.id` or `node.id`. The IDs of a range are paired with the hosts in order.", "1"},
-			{"brokers[].host", "host, range", needed, "The hostname or address at which other nodes reach the broker. `{id}` is replaced with its ID.", "b1.example.com"},
+			{"brokers", "list", requiredKey, "Every broker of the cluster.", ""},
+			{"brokers[].id", "number, range", requiredKey, "The broker's `broker.id` or `node.id`. The IDs of a range are paired with the hosts in order.", "1"},
+			{"brokers[].host", "host, range", requiredKey, "The hostname or address at which other nodes reach the broker. `{id}` is replaced with its ID.", "b1.example.com"},
 			{"brokers[].rack", "text, list", "", "The broker's rack. Required with `roll.batch: rack`. A list is assigned to the nodes of a range in round-robin order.", "a"},
 			{"brokers[].port", "none", "", "Not valid for brokers, whose listeners are read from their registration.", ""},
-			{"controllers", "list", needed, "The three or five controllers to create. For `migrator quorum`, list the intended voters, including combined broker and controller nodes.", ""},
-			{"controllers[].id", "number, range", needed, "The controller's `node.id`. It must differ from all broker IDs.", "3001"},
-			{"controllers[].host", "host, range", needed, "The hostname or address that the controller advertises to brokers and other controllers.", "c1.example.com"},
+			{"controllers", "list", requiredKey, "The three or five controllers to create. For `migrator quorum`, list the intended voters, including combined broker and controller nodes.", ""},
+			{"controllers[].id", "number, range", requiredKey, "The controller's `node.id`. It must differ from all broker IDs.", "3001"},
+			{"controllers[].host", "host, range", requiredKey, "The hostname or address that the controller advertises to brokers and other controllers.", "c1.example.com"},
 			{"controllers[].port", "number", "the port of `quorum.listener`", "The port of the controller listener.", "9093"},
 			{"controllers[].rack", "text", "", "The controller's rack or site, used by `migrator quorum plan` and for `{rack}` in paths and commands.", "a"},
 		}},
 		{"`broker_defaults` and `controller_defaults`", "Values that all brokers, or all controllers, share. A node can override each key.", []Key{
 			{"broker_defaults", "keys", "", "Defaults for all brokers.", ""},
 			{"controller_defaults", "keys", "", "Defaults for all controllers.", ""},
-			{"broker_defaults.access", "keys", needed, "How migrator accesses the node's host. See [`access`](#access).", ""},
-			{"broker_defaults.properties", "path", needed, "The path of the node's properties file on its host. For a controller, migrator creates this file.", "/etc/kafka/server.properties"},
+			{"broker_defaults.access", "keys", requiredKey, "How migrator accesses the node's host. See [`access`](#access).", ""},
+			{"broker_defaults.properties", "path", requiredKey, "The path of the node's properties file on its host. For a controller, migrator creates this file.", "/etc/kafka/server.properties"},
 			{"broker_defaults.deliver", "keys", "Kafka reads `properties` itself", "How the configs in `properties` reach a node whose file is [generated at each start](../containers.md). See [`deliver`](#deliver).", ""},
 			{"broker_defaults.runs_with", "path", "same as `properties`", "The properties file on Kafka's command line, if it has another path there. Preflight finds the process by it.", "/etc/kafka/kafka.properties"},
-			{"broker_defaults.logs", "list of paths, argv, `none`", needed, "The node's server logs (`server.log` and `controller.log`), or one command that follows the log from its end, or `none`. With Kubernetes access or `deliver.compose`, it defaults to the container's output.", `["/var/log/kafka/server.log", "/var/log/kafka/controller.log"]`},
+			{"broker_defaults.logs", "list of paths, argv, `none`", requiredKey, "The node's server logs (`server.log` and `controller.log`), or one command that follows the log from its end, or `none`. With Kubernetes access or `deliver.compose`, it defaults to the container's output.", `["/var/log/kafka/server.log", "/var/log/kafka/controller.log"]`},
 			{"broker_defaults.log_dirs", "list of paths", "brokers: from their properties file", "Required for controllers: the directories that `format` writes to and a revert archives. For brokers: the host paths of `log.dirs`, needed only if they differ from the paths inside a container.", `["/var/lib/kafka/metadata"]`},
 			{"broker_defaults.user", "`user`, `user:group`", "the user of the unit or container in `start`", "The user that the node runs as. It becomes the owner of the files and directories that migrator creates.", "kafka:kafka"},
 			{"broker_defaults.jaas_file", "path", "from the running process, `start` or the unit", "The JAAS file that the node's JVM uses. Preflight reads its principals. Set it for controllers that do not run yet, if preflight cannot find it.", "/etc/kafka/jaas.conf"},
 			{"broker_defaults.settings", "list", "", "Additional Kafka properties for the files that migrator writes. They override the values in the node's file. A node's own list overrides this one key by key; `[]` clears it.", ""},
-			{"broker_defaults.settings[].key", "text", needed, "A Kafka property.", "log.dirs"},
+			{"broker_defaults.settings[].key", "text", requiredKey, "A Kafka property.", "log.dirs"},
 			{"broker_defaults.settings[].modes", "list of `zk-migrating`, `kraft`", "both", "The modes in which a broker gets this value. `zk-migrating` begins with the plan `load`, and `kraft` with the plan `hybrid`. A key can be listed once for each mode. Controllers do not accept it.", "[kraft]"},
-			{"broker_defaults.settings[].value", "text or secret", needed, "The property's value. For a secret, you can specify where it is stored instead.", "/var/lib/kafka/metadata"},
-			{"broker_defaults.commands", "keys", needed, "The commands that start and stop the node. See [`commands`](#commands).", ""},
+			{"broker_defaults.settings[].value", "text or secret", requiredKey, "The property's value. For a secret, you can specify where it is stored instead.", "/var/lib/kafka/metadata"},
+			{"broker_defaults.commands", "keys", requiredKey, "The commands that start and stop the node. See [`commands`](#commands).", ""},
 			{"broker_defaults.software", "list", "", "The Kafka versions to install during an [upgrade](../journey.md): a 3.9.x version, a version from 4.1 on, or both. They must be the same for all nodes. Controllers whose hosts already have 3.9 need no entry for it.", ""},
-			{"broker_defaults.software[].version", "text", needed, "The version, as major.minor.patch. The node must run this version after its restart.", "4.4.0"},
-			{"broker_defaults.software[].install", "argv", needed, "Installs the version while the node is stopped, for example by switching a symlink, a package or an image tag. It must be safe to run twice and must not start the node. If it replaces the properties file, migrator restores the file.", "[ln, -sfn, /opt/kafka_2.13-4.4.0, /opt/kafka]"},
-			{"broker_defaults.software[].back", "argv", needed, "Reinstalls the previous version for a revert. Controllers do not need it for 3.9.", "[ln, -sfn, /opt/kafka_2.13-3.9.2, /opt/kafka]"},
+			{"broker_defaults.software[].version", "text", requiredKey, "The version, as major.minor.patch. The node must run this version after its restart.", "4.4.0"},
+			{"broker_defaults.software[].install", "argv", requiredKey, "Installs the version while the node is stopped, for example by switching a symlink, a package or an image tag. It must be safe to run twice and must not start the node. If it replaces the properties file, migrator restores the file.", "[ln, -sfn, /opt/kafka_2.13-4.4.0, /opt/kafka]"},
+			{"broker_defaults.software[].back", "argv", requiredKey, "Reinstalls the previous version for a revert. Controllers do not need it for 3.9.", "[ln, -sfn, /opt/kafka_2.13-3.9.2, /opt/kafka]"},
 			{"broker_defaults.software[].present", "argv", "derived from `install` if it uses `ln`, `apt-get`, `dpkg`, `dnf`, `yum`, `rpm` or `docker tag`", "A read-only check that exits with code 0 if `install` would find the version. It runs on every node during preflight and before a plan stops its first node.", "[test, -d, /opt/kafka_2.13-4.4.0]"},
 			{"broker_defaults.software[].installed", "argv", "the JAR names, if `install` uses `ln`", "Prints the installed version. It runs after `install` or `back`, and the step fails if it prints a different version.", "[/opt/kafka/bin/kafka-topics.sh, --version]"},
 			{"broker_defaults.software[].verify", "`true`, `false`", "enabled", "`false` turns off the [start check](../journey.md#the-start-check) and the check after `install`. Use it if `install` also changes the node's Java or its options.", "false"},
 		}},
 		{"`access`", "How migrator accesses a node's host to run commands and to read and write files. Set it in `broker_defaults`, in `controller_defaults`, or for a single node.", []Key{
-			{"access.kind", "`local`, `ssh`, `wrapper`, `kubernetes`, `manual`", needed, "`local`: on the service's host. `ssh`: over SSH. `wrapper`: through a command such as `docker exec`. `kubernetes`: a pod of a [StatefulSet](../kubernetes.md). `manual`: an operator performs every action.", "ssh"},
+			{"access.kind", "`local`, `ssh`, `wrapper`, `kubernetes`, `manual`", requiredKey, "`local`: on the service's host. `ssh`: over SSH. `wrapper`: through a command such as `docker exec`. `kubernetes`: a pod of a [StatefulSet](../kubernetes.md). `manual`: an operator performs every action.", "ssh"},
 			{"access.address", "host, `host:port`", "the node's `host`", "`ssh`: the SSH address, if it differs from the address that Kafka advertises.", "admin-{id}.example.com"},
 			{"access.user", "text", "from ssh_config, or the service's user", "`ssh`: the user to log in as.", "kafka"},
 			{"access.port", "number", "from ssh_config, or 22", "`ssh`: the SSH port.", "22"},
@@ -137,9 +137,9 @@ func KeySections() []KeySection {
 			{"deliver.command", "argv", "", "Runs on the service's host, with the configs [as JSON](../containers.md#use-your-own-command) on standard input. It must be safe to run twice and must not start the node.", `[/usr/local/bin/publish-config, "{id}"]`},
 		}},
 		{"`commands`", "Each command is an argument list and runs on the node's host through `access`. With `access: {kind: manual}`, all commands are optional. With `access: {kind: kubernetes}` or `deliver.compose`, only `format` is required.", []Key{
-			{"commands.start", "argv", needed, "Starts the node. It may return before the node is ready, and it must be harmless if the node is already running.", `[systemctl, start, kafka]`},
-			{"commands.stop", "argv", needed, "Stops the node cleanly.", `[systemctl, stop, kafka]`},
-			{"commands.running", "argv", needed, "Exits with code 0 while the node's process exists, and with a code from 1 to 4 otherwise. Any other code means that the state is unknown.", `[systemctl, is-active, --quiet, kafka]`},
+			{"commands.start", "argv", requiredKey, "Starts the node. It may return before the node is ready, and it must be harmless if the node is already running.", `[systemctl, start, kafka]`},
+			{"commands.stop", "argv", requiredKey, "Stops the node cleanly.", `[systemctl, stop, kafka]`},
+			{"commands.running", "argv", requiredKey, "Exits with code 0 while the node's process exists, and with a code from 1 to 4 otherwise. Any other code means that the state is unknown.", `[systemctl, is-active, --quiet, kafka]`},
 			{"commands.format", "argv", "", "Required for controllers: formats their log directories. Only this command has the placeholders `{cluster_id}`, `{metadata_version}` and `{initial_controllers}`.", `[kafka-storage.sh, format, "--cluster-id={cluster_id}", "--release-version={metadata_version}", --config, "{properties}"]`},
 			{"commands.kill", "argv", "", "Required for controllers if `drill.kinds` includes `crash`: kills the process immediately.", `[systemctl, kill, --signal=KILL, kafka-controller]`},
 			{"commands.enable", "argv", "derived from the unit or container in `start`", "Controllers: makes the node start at boot.", `[systemctl, enable, kafka-controller]`},
@@ -154,8 +154,8 @@ func KeySections() []KeySection {
 			{"gates.max_fact_age", "time", "`15s`", "Observations older than this count as unknown.", "30s"},
 			{"gates.command", "argv", "", "A command on the service's host that runs before each batch is restarted, with the node IDs as `{ids}`. Exit code 0 allows the restart, 1 blocks it, and any other code counts as unknown and also blocks it.", `[/usr/local/bin/may-restart, "{ids}"]`},
 			{"soak", "list", "none in `load`, `72h` in `dual-write`", "How long the cluster must be healthy in a phase before the next plan is offered.", ""},
-			{"soak[].phase", "`load`, `dual-write`", needed, "The phase.", "dual-write"},
-			{"soak[].duration", "time", needed, "The required time. It must be greater than 0 for `dual-write`.", "72h"},
+			{"soak[].phase", "`load`, `dual-write`", requiredKey, "The phase.", "dual-write"},
+			{"soak[].duration", "time", requiredKey, "The required time. It must be greater than 0 for `dual-write`.", "72h"},
 			{"soak[].policy", "`tolerant`, `strict`", "`tolerant`", "What a broker restart, a controller election, an offline partition or a canary stall does: `tolerant` pauses the clock, and `strict` resets it.", "strict"},
 			{"drill", "keys", "", "The controller failover drills during the `dual-write` soak.", ""},
 			{"drill.phase", "`dual-write`", "`dual-write`", "The phase. `dual-write` is the only valid value.", "dual-write"},
@@ -178,7 +178,7 @@ func KeySections() []KeySection {
 		}},
 		{"Change windows and waves", "See [Change windows and many clusters](../fleet.md).", []Key{
 			{"windows", "keys", "any time", "When plans and drills may start. It needs `open`, `freeze` or both.", ""},
-			{"windows.zone", "text", needed, "The IANA time zone of the hours and dates.", "Europe/Berlin"},
+			{"windows.zone", "text", requiredKey, "The IANA time zone of the hours and dates.", "Europe/Berlin"},
 			{"windows.open", "list", "every day, all day", "The weekly windows. Those that touch or overlap count as one.", ""},
 			{"windows.open[].days", "list", "every day", "The days on which the window opens, as names or ranges.", "[Mon-Thu, Sat]"},
 			{"windows.open[].hours", "text", "all day", "The opening and closing times on a 24-hour clock. The window may pass midnight.", "22:00-04:00"},
@@ -190,8 +190,8 @@ func KeySections() []KeySection {
 			{"approve", "list of phases", "`[initial, load, hybrid, dual-write, finalize]`", "The phases whose plans need approval. `software` follows `initial`. `protocol`, `finalize` and all later plans always need approval.", "[initial, finalize]"},
 			{"approvals", "`1`, `2`", "`1`", "The number of users who must approve an irreversible plan or a revert. `2` requires `service.users` or `service.login`.", "1"},
 			{"waivers", "list", "", "Preflight warnings that you have reviewed and accepted. Blocking findings cannot be waived.", ""},
-			{"waivers[].code", "text", needed, "The warning's [code](codes.md).", "MIG283"},
-			{"waivers[].reason", "text", needed, "Why the warning is accepted. The reason is recorded in the evidence.", "scratch topics with one replica"},
+			{"waivers[].code", "text", requiredKey, "The warning's [code](codes.md).", "MIG283"},
+			{"waivers[].reason", "text", requiredKey, "Why the warning is accepted. The reason is recorded in the evidence.", "scratch topics with one replica"},
 			{"hooks", "keys", "", "Commands that run on the service's host to coordinate with other tools. They must be safe to run more than once. They receive the environment variables `MIGRATOR_MIGRATION`, `MIGRATOR_PLAN`, `MIGRATOR_REVERT` and `MIGRATOR_LAST_PLAN`.", ""},
 			{"hooks.freeze", "argv", "", "Runs before the first action of a plan, for example to pause configuration management. Requires `thaw`.", "[/usr/local/bin/freeze]"},
 			{"hooks.thaw", "argv", "", "Runs after every plan, including reverts and drills. Re-enable configuration management only if `MIGRATOR_LAST_PLAN` is `true` and its templates are current.", "[/usr/local/bin/kafka-thaw, /usr/local/bin/cm-check, /usr/local/bin/cm-enable]"},
@@ -200,14 +200,14 @@ func KeySections() []KeySection {
 			{"hooks.after_node", "argv", "", "Runs when the node is back and all gates after its step pass. It has the same placeholders as `before_node`.", `[/usr/local/bin/unsilence, "{host}"]`},
 			{"rehearsal", "`true`, `false`", "`false`", "Allows `migrator rehearse --config` to migrate this cluster and approve every plan automatically. Never set it for production.", "true"},
 			{"require_rehearsal", "keys", "", "Blocks the plan `hybrid` until a successful rehearsal on a staging cluster is registered.", ""},
-			{"require_rehearsal.within", "time", needed, "The maximum age of that rehearsal.", "720h"},
+			{"require_rehearsal.within", "time", requiredKey, "The maximum age of that rehearsal.", "720h"},
 		}},
 		{"`notify`: notifications", "Test the receivers with `migrator service notify test NAME --config migrations.yaml`.", []Key{
 			{"notify", "keys", "", "Notifications about outages, approvals, blocked plans and the end of the migration.", ""},
 			{"notify.page", "address", "the value of service.url", "Base URL of the dashboard. Each notification links to the page of its cluster.", "https://migrator.example.com/"},
 			{"notify.receivers", "list", "", "The destinations of notifications.", ""},
-			{"notify.receivers[].name", "text", needed, "The receiver's name in logs and metrics.", "pager"},
-			{"notify.receivers[].kind", "`webhook`, `slack`, `mail`, `pagerduty`", needed, "The receiver type.", "webhook"},
+			{"notify.receivers[].name", "text", requiredKey, "The receiver's name in logs and metrics.", "pager"},
+			{"notify.receivers[].kind", "`webhook`, `slack`, `mail`, `pagerduty`", requiredKey, "The receiver type.", "webhook"},
 			{"notify.receivers[].tls", "keys", "", "The CA to trust if the receiver's certificate comes from a private CA. See [`tls`](#tls).", ""},
 			{"notify.receivers[].url", "address or secret", "", "`webhook`, `slack` (required): the URL to post to. A Slack URL must be specified as a secret. `pagerduty`: the Events API v2 endpoint; the default is the US service region.", "https://pager.example.com/in"},
 			{"notify.receivers[].secret", "secret", "", "`webhook`: the key that signs each message.", "{env: PAGER_SECRET}"},
@@ -255,20 +255,20 @@ func KeySections() []KeySection {
 			{"sasl.extensions", "list of KEY=VALUE", "", "SASL extensions to send with the token.", ""},
 		}},
 		{"`digest`", "Credentials for ZooKeeper's digest scheme, under `zookeeper`.", []Key{
-			{"digest.user", "text", needed, "The user name.", "super"},
-			{"digest.password", "secret", needed, "The password.", "{file: /run/secrets/zookeeper}"},
+			{"digest.user", "text", requiredKey, "The user name.", "super"},
+			{"digest.password", "secret", requiredKey, "The password.", "{file: /run/secrets/zookeeper}"},
 		}},
 		{usersFile, "The file in `service.users` is a list with one entry for each user. `migrator service token NAME --role ROLE` prints an entry.", []Key{
-			{"[].name", "text", needed, "The user's name in the journal.", "ann"},
-			{"[].role", "`viewer`, `operator`, `approver`", needed, "`viewer` has read-only access. `operator` can run every command except approving `finalize` or a revert. `approver` can run every command.", "approver"},
-			{"[].hash", "bcrypt", needed, "The hash of the user's token.", "$2a$10$..."},
+			{"[].name", "text", requiredKey, "The user's name in the journal.", "ann"},
+			{"[].role", "`viewer`, `operator`, `approver`", requiredKey, "`viewer` has read-only access. `operator` can run every command except approving `finalize` or a revert. `approver` can run every command.", "approver"},
+			{"[].hash", "bcrypt", requiredKey, "The hash of the user's token.", "$2a$10$..."},
 		}},
 	}
 }
 
 const usersFile = "The users file"
 
-// ProcessKeys explain the environment of the process: Path is a variable.
+// ProcessKeys documents the environment variables. Path is the variable's name.
 func ProcessKeys() []Key {
 	return []Key{
 		{"MIGRATOR_LISTEN", "`host:port`", "`127.0.0.1:8420`", "`--listen`: the address that the service listens on. Any address other than loopback requires authentication.", "0.0.0.0:8420"},

@@ -6,32 +6,32 @@ import (
 	"testing"
 )
 
-// Each variable sets one field of its own, and all fields have one.
-func TestEveryVariableOfTheEnvironmentIsExplained(t *testing.T) {
+// Each variable sets exactly one field, and every field has a variable.
+func TestProcessKeys_DocumentEveryVariable(t *testing.T) {
 	for _, k := range ProcessKeys() {
-		t.Setenv(k.Path, "") // whatever the tests run with
+		t.Setenv(k.Path, "") // clear any inherited value
 	}
-	plain, err := LoadProcess(nil)
+	defaults, err := LoadProcess(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	set := map[string]string{}
 	for _, k := range ProcessKeys() {
 		t.Run(k.Path, func(t *testing.T) {
-			if value, ok := literal(k.Default); ok {
+			if value, ok := parseLiteral(k.Default); ok {
 				t.Setenv(k.Path, value)
-				if said, err := LoadProcess(nil); err != nil || said != plain {
-					t.Errorf("%s is not what counts where it is left out: %+v, %v", value, said, err)
+				if got, err := LoadProcess(nil); err != nil || got != defaults {
+					t.Errorf("%s is not what counts where it is left out: %+v, %v", value, got, err)
 				}
 			}
 			t.Setenv(k.Path, k.Example)
-			said, err := LoadProcess(nil)
+			got, err := LoadProcess(nil)
 			if err != nil {
 				t.Fatalf("the example %s: %v", k.Example, err)
 			}
 			var fields []string
 			for i := range reflect.TypeFor[Process]().NumField() {
-				if !reflect.ValueOf(said).Field(i).Equal(reflect.ValueOf(plain).Field(i)) {
+				if !reflect.ValueOf(got).Field(i).Equal(reflect.ValueOf(defaults).Field(i)) {
 					fields = append(fields, reflect.TypeFor[Process]().Field(i).Name)
 				}
 			}
@@ -43,12 +43,12 @@ func TestEveryVariableOfTheEnvironmentIsExplained(t *testing.T) {
 	}
 	for i := range reflect.TypeFor[Process]().NumField() {
 		if name := reflect.TypeFor[Process]().Field(i).Name; set[name] == "" {
-			t.Errorf("no variable in keys.go sets %s; there are %s", name, strings.Join(variables(), ", "))
+			t.Errorf("no variable in keys.go sets %s; there are %s", name, strings.Join(variableNames(), ", "))
 		}
 	}
 }
 
-func variables() []string {
+func variableNames() []string {
 	var out []string
 	for _, k := range ProcessKeys() {
 		out = append(out, k.Path)

@@ -6,24 +6,24 @@ import (
 	"net/url"
 )
 
-// Login is where people log in on the page, by OpenID Connect.
+// Login configures dashboard login with OpenID Connect.
 type Login struct {
 	Issuer   string
 	ClientID string
 	Secret   *SecretSource // nil: a public client
-	Name     string        // claim that is the person's name in the journal
-	Claim    string        // claim that tells roles
-	Scopes   []string      // asked for beside openid, profile and email
+	Name     string        // claim that identifies the user in the journal
+	Claim    string        // claim that determines roles
+	Scopes   []string      // requested in addition to openid, profile and email
 	Roles    []LoginRole
 }
 
-// LoginRole gives a role to who has this value in the claim.
+// LoginRole grants a role to users whose claim contains Value.
 type LoginRole struct {
 	Value string
 	Role  Role
 }
 
-type rawLoginPage struct {
+type rawDashboardLogin struct {
 	Issuer   text      `yaml:"issuer"`
 	ClientID text      `yaml:"client_id"`
 	Secret   rawSecret `yaml:"client_secret"`
@@ -36,7 +36,7 @@ type rawLoginPage struct {
 	} `yaml:"roles"`
 }
 
-func (c *checker) login(at string, raw rawLoginPage) *Login {
+func (c *checker) login(at string, raw rawDashboardLogin) *Login {
 	l := &Login{Name: "email", Claim: "groups"}
 	l.Issuer = c.secureURL(at+".issuer", raw.Issuer, "the provider's issuer, such as https://sso.example.com/realms/ops")
 	l.ClientID, _ = c.required(at+".client_id", raw.ClientID, "the client ID of this service at the provider")
@@ -52,20 +52,20 @@ func (c *checker) login(at string, raw rawLoginPage) *Login {
 		c.addMissing(at+".roles", "a list such as [{value: kafka-admins, role: approver}]; users with none of the values are denied access")
 	}
 	for i, r := range raw.Roles {
-		here := fmt.Sprintf("%s.roles[%d]", at, i)
+		entryPath := fmt.Sprintf("%s.roles[%d]", at, i)
 		var role LoginRole
-		role.Value, _ = c.required(here+".value", r.Value, "a value of the claim "+l.Claim)
-		if _, ok := c.required(here+".role", r.Role, "viewer, operator or approver"); ok {
-			role.Role = c.role(here+".role", r.Role)
+		role.Value, _ = c.required(entryPath+".value", r.Value, "a value of the claim "+l.Claim)
+		if _, ok := c.required(entryPath+".role", r.Role, "viewer, operator or approver"); ok {
+			role.Role = c.parseRole(entryPath+".role", r.Role)
 		}
 		l.Roles = append(l.Roles, role)
 	}
 	return l
 }
 
-// secureURL is a URL that nobody on the way can read, except on this machine.
-func (c *checker) secureURL(at string, t text, say string) string {
-	v, ok := c.required(at, t, say)
+// secureURL validates a required URL, which must use https unless its host is a loopback address.
+func (c *checker) secureURL(at string, t text, hint string) string {
+	v, ok := c.required(at, t, hint)
 	if !ok {
 		return ""
 	}

@@ -6,16 +6,17 @@ import (
 	"strings"
 )
 
-// Manager is what starts and stops a node on its machine, as its commands show.
-// It can be asked what a command alone does not say: as whom the node runs, and
-// whether it comes back after a reboot.
+// Manager is the service manager or container runtime that starts and stops a node, as inferred
+// from the node's commands. It can be queried for the user that the node runs as, and for whether
+// the node starts at boot.
 type Manager struct {
 	Kind    string   // systemd | docker
-	Program []string // what its commands begin with, such as [sudo, -n, systemctl]
+	Program []string // command prefix, such as [sudo, -n, systemctl]
 	Unit    string   // the unit or the container
 }
 
-// Manager reads the start command; ok is false where it names none that is known.
+// Manager infers the manager from the start command. ok is false if the command uses no known
+// manager.
 func (n Node) Manager() (m Manager, ok bool) {
 	argv := n.Commands.Start
 	at := slices.IndexFunc(argv, func(a string) bool { return ManagerKind(a) != "" })
@@ -23,10 +24,10 @@ func (n Node) Manager() (m Manager, ok bool) {
 		return Manager{}, false
 	}
 	verb := slices.Index(argv[at:], "start")
-	if verb < 1 || slices.Contains(argv[at:at+verb], "compose") { // a service is not a container's name
+	if verb < 1 || slices.Contains(argv[at:at+verb], "compose") { // a Compose service name is not a container name
 		return Manager{}, false
 	}
-	// An option may have an argument of its own only before the verb.
+	// Options with a separate argument are supported only before the verb.
 	units := slices.DeleteFunc(slices.Clone(argv[at+verb+1:]), func(a string) bool { return strings.HasPrefix(a, "-") })
 	if len(units) != 1 {
 		return Manager{}, false
@@ -34,11 +35,11 @@ func (n Node) Manager() (m Manager, ok bool) {
 	return Manager{Kind: ManagerKind(argv[at]), Program: slices.Clone(argv[:at+verb]), Unit: units[0]}, true
 }
 
-// Unit is the systemd unit of the machine that the node's commands reach, with its
-// suffix. None where they may lead on to another machine, or to a user's own manager.
+// Unit returns the node's systemd unit, including the .service suffix. It returns false if the
+// start command may target another host or a per-user systemd instance.
 func (n Node) Unit() (string, bool) {
 	m, ok := n.Manager()
-	if !ok || m.Kind != "systemd" || !n.Access.way().managed {
+	if !ok || m.Kind != "systemd" || !n.Access.way().hostSystemd {
 		return "", false
 	}
 	systemctl := false
@@ -59,7 +60,8 @@ func (n Node) Unit() (string, bool) {
 	return m.Unit + ".service", true
 }
 
-// targetsOtherHost is an option such as --host=b1, -M box or --user, however short.
+// targetsOtherHost reports whether option is like --host=b1, -M box or --user, including
+// abbreviations.
 func targetsOtherHost(option string) bool {
 	if long, ok := strings.CutPrefix(option, "--"); ok {
 		return strings.HasPrefix(long, "h") || strings.HasPrefix(long, "m") || strings.HasPrefix(long, "u")
@@ -67,19 +69,19 @@ func targetsOtherHost(option string) bool {
 	return strings.HasPrefix(option, "-") && strings.ContainsAny(option, "HM")
 }
 
-// Command is an argv for the manager.
+// Command returns the argv that invokes the manager with the given arguments.
 func (m Manager) Command(arguments ...string) []string {
 	return append(slices.Clone(m.Program), arguments...)
 }
 
-// Stops says whether a stop command goes through the manager, whose time limit and
-// word that the node is to stay down count only then.
+// Stops reports whether a stop command goes through the manager. Only then does the manager apply
+// its stop timeout and know that the node must stay stopped.
 func (m Manager) Stops(argv []string) bool {
 	return slices.Contains(argv, "stop") && slices.ContainsFunc(argv, func(a string) bool { return ManagerKind(a) == m.Kind })
 }
 
-// Bare is the manager without sudo or doas before it, which a question may not
-// need where they allow only some commands; ok is false where there is none.
+// Bare returns the manager without its sudo or doas prefix. Those may allow only certain commands,
+// and a query may not need privileges. ok is false if there is no such prefix.
 func (m Manager) Bare() (bare Manager, ok bool) {
 	at := slices.IndexFunc(m.Program, func(a string) bool { return ManagerKind(a) != "" })
 	if at < 1 || !slices.Contains([]string{"sudo", "doas"}, path.Base(m.Program[0])) {
@@ -89,11 +91,11 @@ func (m Manager) Bare() (bare Manager, ok bool) {
 	return m, true
 }
 
-// Enable is the argv after which the node comes back after a reboot; nil where
-// none is known. podman can change it only since 5.1, and leaves the start to a unit.
+// Enable returns the command that makes the node start at boot, or nil if none is known. Podman can
+// update the restart policy only since 5.1, and relies on a systemd unit at boot.
 func (m Manager) Enable() []string { return m.bootCommand("enable", "unless-stopped") }
 
-// Disable is the argv after which it stays off.
+// Disable returns the command that prevents the node from starting at boot.
 func (m Manager) Disable() []string { return m.bootCommand("disable", "no") }
 
 func (m Manager) bootCommand(verb, policy string) []string {
@@ -107,12 +109,12 @@ func (m Manager) bootCommand(verb, policy string) []string {
 	}
 }
 
-// Podman tells it from docker, whose commands it takes.
+// Podman reports whether the manager is Podman, which accepts Docker's commands.
 func (m Manager) Podman() bool {
 	return slices.ContainsFunc(m.Program, func(a string) bool { return path.Base(a) == "podman" })
 }
 
-// ManagerKind is that of the manager that a program speaks to; "" for any other program.
+// ManagerKind returns the kind of manager that program controls, or "" for any other program.
 func ManagerKind(program string) string {
 	switch path.Base(program) {
 	case "systemctl":
@@ -123,7 +125,8 @@ func ManagerKind(program string) string {
 	return ""
 }
 
-// ContainerPrefix runs a command in the container that the node's host manages; nil if it has none.
+// ContainerPrefix returns the prefix that runs a command in the node's container from its host, or
+// nil if the node has no such container.
 func (n Node) ContainerPrefix() []string {
 	if n.Composed() {
 		return n.Deliver.ComposeCommand("exec", "-T", n.Deliver.Service)

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestTheManagerOfANodeIsReadFromItsStartCommand(t *testing.T) {
+func TestManager_IsInferredFromStartCommand(t *testing.T) {
 	for start, want := range map[string]*Manager{
 		"systemctl start kafka":                           {Kind: "systemd", Program: []string{"systemctl"}, Unit: "kafka"},
 		"sudo -n /usr/bin/systemctl start --no-block k@1": {Kind: "systemd", Program: []string{"sudo", "-n", "/usr/bin/systemctl"}, Unit: "k@1"},
@@ -34,7 +34,7 @@ func TestTheManagerOfANodeIsReadFromItsStartCommand(t *testing.T) {
 	}
 }
 
-func TestAUnitIsOfTheMachineThatCommandsReach(t *testing.T) {
+func TestUnit_RequiresSystemdOnNodeHost(t *testing.T) {
 	for start, want := range map[string]string{
 		"systemctl start kafka":                           "kafka.service",
 		"sudo -n /usr/bin/systemctl start --no-block k@1": "k@1.service",
@@ -53,18 +53,18 @@ func TestAUnitIsOfTheMachineThatCommandsReach(t *testing.T) {
 	} {
 		for _, kind := range []string{"ssh", "local", "wrapper", "manual"} {
 			got, ok := Node{Access: Access{Kind: kind}, Commands: Commands{Start: strings.Fields(start)}}.Unit()
-			reached := want
+			wantUnit := want
 			if kind == "wrapper" || kind == "manual" {
-				reached = ""
+				wantUnit = ""
 			}
-			if got != reached || ok != (reached != "") {
-				t.Errorf("%q through %s: %q, %v; want %q", start, kind, got, ok, reached)
+			if got != wantUnit || ok != (wantUnit != "") {
+				t.Errorf("%q through %s: %q, %v; want %q", start, kind, got, ok, wantUnit)
 			}
 		}
 	}
 }
 
-func TestAManagerSaysHowANodeComesBackAfterAReboot(t *testing.T) {
+func TestManager_EnableAndDisableCommands(t *testing.T) {
 	for start, want := range map[string][2]string{
 		"sudo -n systemctl start k@1": {"sudo -n systemctl enable k@1", "sudo -n systemctl disable k@1"},
 		"docker start kafka-1":        {"docker update --restart=unless-stopped kafka-1", "docker update --restart=no kafka-1"},
@@ -77,15 +77,15 @@ func TestAManagerSaysHowANodeComesBackAfterAReboot(t *testing.T) {
 	}
 }
 
-func TestAsWhomANodeRunsIsANameOrANumber(t *testing.T) {
+func TestNodeUser_AcceptsNameOrID(t *testing.T) {
 	data, err := os.ReadFile("testdata/minimal.good.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for user, fine := range map[string]bool{"kafka": true, "kafka:kafka": true, "1000": true, `"1000:0"`: true, `'CORP\kafka'`: true, "-R": false, `"a b"`: false, `""`: false, "[a]": false} {
+	for user, valid := range map[string]bool{"kafka": true, "kafka:kafka": true, "1000": true, `"1000:0"`: true, `'CORP\kafka'`: true, "-R": false, `"a b"`: false, `""`: false, "[a]": false} {
 		text := strings.ReplaceAll(string(data), "    controller_defaults:\n", "    controller_defaults:\n      user: "+user+"\n")
 		f, err := Parse("f.yaml", []byte(text))
-		if err == nil != fine {
+		if err == nil != valid {
 			t.Errorf("%s: %v", user, err)
 		}
 		if err == nil && f.Migrations[0].Nodes[len(f.Migrations[0].Nodes)-1].User != strings.Trim(user, `"'`) {

@@ -9,13 +9,13 @@ import (
 	"migrator/internal/zkread/zkconnect"
 )
 
-// configFile is one file of the configuration, mostly the only one.
+// configFile is one file of the configuration, usually the only one.
 type configFile struct {
 	c   *checker
 	raw rawFile
 }
 
-// readConfigFile reads a file's text; file is its path where it is one of several.
+// readConfigFile decodes data. file is its path if the configuration has several files.
 func readConfigFile(file string, data []byte) configFile {
 	var p configFile
 	if len(data) > maxFileBytes {
@@ -28,27 +28,29 @@ func readConfigFile(file string, data []byte) configFile {
 	return p
 }
 
-// described is a migration with where its description stands.
-type described struct {
+// locatedMigration is a migration with the file and path at which it is defined.
+type locatedMigration struct {
 	Migration
 	c  *checker
 	at string
 }
 
-// seenFrom names a place for a problem of another description, perhaps in another file.
-func (d described) seenFrom(other described, at string) string {
+// pathFrom formats the path at for an error about other. It adds d's file name if the two
+// migrations are in different files.
+func (d locatedMigration) pathFrom(other locatedMigration, at string) string {
 	if d.c == other.c {
 		return at
 	}
 	return at + " of " + d.c.file
 }
 
-// judge reads each part, and then what they say together; path is only shown.
+// judge validates each file, and then the constraints between migrations. path is used only for
+// display.
 func judge(path string, parts []configFile) (File, error) {
 	f := File{Path: path}
-	all := f.read(parts)
-	between(all)
-	places(all)
+	all := f.readFiles(parts)
+	checkDuplicateMigrations(all)
+	checkNodeConflicts(all)
 	waves(all)
 	for _, d := range all {
 		d.RehearsalAt.File = d.c.file
@@ -63,9 +65,9 @@ func judge(path string, parts []configFile) (File, error) {
 	}
 	var problems []Problem
 	for _, p := range parts {
-		problems = append(problems, inFile(p.c.file, p.c.groupedProblems())...)
+		problems = append(problems, setProblemFile(p.c.file, p.c.groupedProblems())...)
 		f.Secrets = append(f.Secrets, p.c.secrets...)
-		f.Warnings = append(f.Warnings, inFile(p.c.file, inOrder(p.c.warnings))...)
+		f.Warnings = append(f.Warnings, setProblemFile(p.c.file, sortByPosition(p.c.warnings))...)
 	}
 	if len(problems) > 0 {
 		return File{}, &Problems{Path: path, List: problems}
@@ -73,22 +75,22 @@ func judge(path string, parts []configFile) (File, error) {
 	return f, nil
 }
 
-func inFile(file string, list []Problem) []Problem {
+func setProblemFile(file string, list []Problem) []Problem {
 	for i := range list {
 		list[i].File = file
 	}
 	return list
 }
 
-// read judges what each part says for itself. One that is no YAML may have said
-// anything, so that nothing is missed then.
-func (f *File) read(parts []configFile) []described {
-	var all []described
+// readFiles validates each file separately. If a file is not valid YAML, its content is unknown, so
+// missing migrations and users are not reported.
+func (f *File) readFiles(parts []configFile) []locatedMigration {
+	var all []locatedMigration
 	var service *checker
-	whole := true
+	allParsed := true
 	for _, p := range parts {
 		if p.c.doc == nil {
-			whole = false
+			allParsed = false
 			continue
 		}
 		if node, _ := child(p.c.doc, "service"); node != nil && service != nil {
@@ -98,25 +100,25 @@ func (f *File) read(parts []configFile) []described {
 		}
 		for i, m := range p.raw.Migrations {
 			at := fmt.Sprintf("migrations[%d]", i)
-			all = append(all, described{Migration: p.c.migration(at, m), c: p.c, at: at})
+			all = append(all, locatedMigration{Migration: p.c.migration(at, m), c: p.c, at: at})
 		}
 	}
-	if whole && len(all) == 0 {
+	if allParsed && len(all) == 0 {
 		parts[0].c.addMissing("migrations", "a list with one entry per cluster")
 	}
 	for _, d := range all {
-		if whole && d.Approvals > 1 && !f.Service.IdentifiesUsers() {
+		if allParsed && d.Approvals > 1 && !f.Service.IdentifiesUsers() {
 			d.c.add(d.at+".approvals", "two approvals require individual tokens or logins: set service.users or service.login")
 		}
 	}
 	return all
 }
 
-// between refuses two migrations of one cluster, by their names and trees.
-func between(all []described) {
+// checkDuplicateMigrations rejects migrations that share a name or a ZooKeeper tree.
+func checkDuplicateMigrations(all []locatedMigration) {
 	for i, m := range all {
 		for _, other := range all[:i] {
-			first := other.seenFrom(m, other.at)
+			first := other.pathFrom(m, other.at)
 			if m.Name != "" && m.Name == other.Name {
 				m.c.add(m.at+".name", "%q is already the name of %s", m.Name, first)
 			}
@@ -129,80 +131,81 @@ func between(all []described) {
 	}
 }
 
-// places refuses two nodes in one place, within a migration or between two.
-func places(all []described) {
+// checkNodeConflicts rejects nodes that share a location, within a migration or across migrations.
+func checkNodeConflicts(all []locatedMigration) {
 	type owner struct {
-		of   described
-		at   string // its entry, perhaps with others
-		node cluster.Node
+		migration locatedMigration
+		at        string // path of the entry, which may be a range
+		node      cluster.Node
 	}
 	taken := map[string]owner{}
 	for _, m := range all {
 		seen := map[int32]bool{}
 		for i, n := range m.Nodes {
-			if seen[n.ID] { // a problem already, of which the same places only follow
+			if seen[n.ID] { // the duplicate ID is already reported; skip the conflicts that it causes
 				continue
 			}
 			seen[n.ID] = true
 			at := m.c.nodesAt[m.at][i]
-			for _, p := range placesOf(n) {
+			for _, p := range nodeLocations(n) {
 				first, ok := taken[p.name]
 				if !ok {
 					taken[p.name] = owner{m, at, n.Node}
 					continue
 				}
 				name := first.at
-				if first.of.c.isRangePath(first.at) {
+				if first.migration.c.isRangePath(first.at) {
 					name += " (" + first.node.Name() + ")"
 				}
 				hint := ""
 				if p.key != "port" && n.Access.IsLocal() && n.Host != first.node.Host {
 					hint = ", because access: {kind: local} means this host: write {kind: ssh} if they are on other hosts"
 				}
-				m.c.add(m.c.nearest(at, p.key), "%s is already used by %s, and two nodes cannot share it%s", p.name, first.of.seenFrom(m, name), hint)
+				m.c.add(m.c.nearest(at, p.key), "%s is already used by %s, and two nodes cannot share it%s", p.name, first.migration.pathFrom(m, name), hint)
 			}
 		}
 	}
 }
 
-// nodeLocation is something that only one node can have, and the key that says it.
+// nodeLocation is a resource that nodes cannot share, with the key that configures it.
 type nodeLocation struct{ key, name string }
 
-// placesOf are the properties file, a controller's address and the log folders.
-// Through local access every node is on this machine, whatever its host says.
-func placesOf(n Node) []nodeLocation {
-	machine := n.Machine() + ":"
+// nodeLocations returns a node's exclusive resources, such as its properties file, controller
+// address and log directories. With local access, the node is on this host regardless of its
+// hostname.
+func nodeLocations(n Node) []nodeLocation {
+	hostPrefix := n.Machine() + ":"
 	if n.Access.IsLocal() {
-		machine = ""
-	} else if inside := n.Access.Container(); inside != "" { // two of one host have the same paths
-		machine += inside + ":"
+		hostPrefix = ""
+	} else if container := n.Access.Container(); container != "" { // containers on one host may use the same paths
+		hostPrefix += container + ":"
 	}
 	if p := n.Access.Pod; n.Access.IsPod() {
 		return []nodeLocation{{"access", fmt.Sprintf("the pod %s (%s)", p.Name, strings.Join(p.clusterFlags(), " "))}}
 	}
 	var out []nodeLocation
-	if n.Properties != "" && !placeholder.MatchString(n.Properties) { // one that is unknown is a problem already
-		out = append(out, nodeLocation{"properties", "the file " + machine + n.Properties})
+	if n.Properties != "" && !placeholder.MatchString(n.Properties) { // an unknown placeholder is already reported
+		out = append(out, nodeLocation{"properties", "the file " + hostPrefix + n.Properties})
 	}
 	switch d := n.Deliver; {
 	case d == nil:
 	case d.EnvFile != "":
-		out = append(out, nodeLocation{"deliver", "the file " + machine + d.EnvFile})
+		out = append(out, nodeLocation{"deliver", "the file " + hostPrefix + d.EnvFile})
 	case d.Service != "":
-		out = append(out, nodeLocation{"deliver", "the service " + d.Service + " of " + machine + d.Override})
+		out = append(out, nodeLocation{"deliver", "the service " + d.Service + " of " + hostPrefix + d.Override})
 	}
 	if n.Role == cluster.Controller && n.Host != "" {
 		out = append(out, nodeLocation{"port", fmt.Sprintf("the address %s:%d", n.Host, n.Port)})
 	}
 	for i, dir := range n.LogDirs {
 		if !slices.Contains(n.LogDirs[:i], dir) {
-			out = append(out, nodeLocation{"log_dirs", "the directory " + machine + dir})
+			out = append(out, nodeLocation{"log_dirs", "the directory " + hostPrefix + dir})
 		}
 	}
 	return out
 }
 
-// nearest is the node's own key when it has one, else the node.
+// nearest returns the path of key if the node's entry sets it, or else the path of the entry.
 func (c *checker) nearest(at, key string) string {
 	l1, c1 := position(c.doc, at)
 	if l2, c2 := position(c.doc, at+"."+key); l1 != l2 || c1 != c2 {

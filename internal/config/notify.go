@@ -10,9 +10,9 @@ import (
 	"strings"
 )
 
-// Notify says who is told of a migration without looking at the page.
+// Notify configures the notifications for a migration.
 type Notify struct {
-	Page      string // the address of the page, as people reach it; empty: messages name none
+	Page      string // external URL of the dashboard; if empty, notifications have no link
 	Receivers []Receiver
 }
 
@@ -33,15 +33,15 @@ const (
 // pagerDutyEvents is the Events API v2 endpoint of PagerDuty's US service region.
 const pagerDutyEvents = "https://events.pagerduty.com/v2/enqueue"
 
-// Receiver is one place that messages go to. What another kind has is zero.
+// Receiver is a notification destination. Fields that apply only to other kinds are zero.
 type Receiver struct {
 	Name string
 	Kind string
-	TLS  *TLS // whom to trust; nil: the system's authorities
+	TLS  *TLS // trusted CAs; nil: the system CAs
 
-	URL    string        // webhook, pagerduty: where it stands in the file
-	Hidden *SecretSource // webhook, slack: the URL, where it is a secret
-	Secret *SecretSource // webhook: the key that signs
+	URL    string        // webhook, pagerduty: the URL, if it is not a secret
+	Hidden *SecretSource // webhook, slack: the URL, if it is a secret
+	Secret *SecretSource // webhook: the signing key
 
 	RoutingKey *SecretSource // pagerduty: the integration key
 
@@ -58,7 +58,7 @@ type rawNotify struct {
 	Receivers []rawReceiver `yaml:"receivers"`
 }
 
-// rawReceiver names the keys of every kind; which kind has which is judged.
+// rawReceiver has the keys of all kinds. Validation rejects those that do not apply.
 type rawReceiver struct {
 	Name       text            `yaml:"name"`
 	Kind       text            `yaml:"kind"`
@@ -74,7 +74,7 @@ type rawReceiver struct {
 	Password   rawSecret       `yaml:"password"`
 }
 
-func (r rawReceiver) given() []string {
+func (r rawReceiver) specifiedKeys() []string {
 	var keys []string
 	for _, k := range []struct {
 		key string
@@ -88,8 +88,8 @@ func (r rawReceiver) given() []string {
 	return keys
 }
 
-// keysOf are those that a kind has besides name, kind and tls.
-func keysOf(kind string) []string {
+// receiverKeys returns the keys that a kind accepts in addition to name, kind and tls.
+func receiverKeys(kind string) []string {
 	switch kind {
 	case Webhook:
 		return []string{"url", "secret"}
@@ -104,42 +104,42 @@ func keysOf(kind string) []string {
 
 func (c *checker) notify(at string, raw rawNotify, m *Migration) {
 	if v, ok := c.scalar(at+".page", raw.Page); ok {
-		c.address(at+".page", v)
+		c.checkURL(at+".page", v)
 		m.Notify.Page = v
 	}
 	for i, r := range raw.Receivers {
-		here := fmt.Sprintf("%s.receivers[%d]", at, i)
-		out := Receiver{TLS: c.tls(here+".tls", r.TLS)}
-		out.Name, _ = c.required(here+".name", r.Name, "a name for this receiver, shown in logs and metrics")
+		entryPath := fmt.Sprintf("%s.receivers[%d]", at, i)
+		out := Receiver{TLS: c.tls(entryPath+".tls", r.TLS)}
+		out.Name, _ = c.required(entryPath+".name", r.Name, "a name for this receiver, shown in logs and metrics")
 		if out.Name != "" && !ValidName(out.Name) {
-			c.add(here+".name", "%q: use up to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit", out.Name)
+			c.add(entryPath+".name", "%q: use up to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit", out.Name)
 		}
 		if slices.ContainsFunc(m.Notify.Receivers, func(o Receiver) bool { return o.Name != "" && o.Name == out.Name }) {
-			c.add(here+".name", "%q is already the name of another receiver", out.Name)
+			c.add(entryPath+".name", "%q is already the name of another receiver", out.Name)
 		}
 		kinds := []string{Webhook, Slack, Mail, PagerDuty}
-		if _, ok := c.required(here+".kind", r.Kind, oneOf(kinds)); !ok || !c.word(here+".kind", r.Kind, kinds, &out.Kind) {
+		if _, ok := c.required(entryPath+".kind", r.Kind, oneOf(kinds)); !ok || !c.word(entryPath+".kind", r.Kind, kinds, &out.Kind) {
 			continue
 		}
-		for _, key := range r.given() {
-			if !slices.Contains(keysOf(out.Kind), key) {
-				c.add(here+"."+key, "this key is not valid for kind %s", out.Kind)
+		for _, key := range r.specifiedKeys() {
+			if !slices.Contains(receiverKeys(out.Kind), key) {
+				c.add(entryPath+"."+key, "this key is not valid for kind %s", out.Kind)
 			}
 		}
 		switch out.Kind {
 		case Mail:
-			c.mail(here, r, &out)
+			c.readMail(entryPath, r, &out)
 		case PagerDuty:
-			c.pagerDuty(here, r, &out)
+			c.readPagerDuty(entryPath, r, &out)
 		default:
-			c.hook(here, r, &out)
+			c.readWebhook(entryPath, r, &out)
 		}
 		m.Notify.Receivers = append(m.Notify.Receivers, out)
 	}
 }
 
-// hook reads where a webhook or Slack listens.
-func (c *checker) hook(at string, raw rawReceiver, out *Receiver) {
+// readWebhook reads the URL and signing key of a webhook or Slack receiver.
+func (c *checker) readWebhook(at string, raw rawReceiver, out *Receiver) {
 	out.Secret = c.secret(at+".secret", raw.Secret)
 	switch {
 	case raw.URL.secret.set:
@@ -150,25 +150,25 @@ func (c *checker) hook(at string, raw rawReceiver, out *Receiver) {
 		c.add(at+".url", "a Slack URL is a secret and must not be written in this file: specify where it is stored: %s", sources)
 	default:
 		out.URL, _ = c.scalar(at+".url", raw.URL.text)
-		c.address(at+".url", out.URL)
+		c.checkURL(at+".url", out.URL)
 	}
 }
 
-// pagerDuty reads the integration key, and the endpoint if it is not the default.
-func (c *checker) pagerDuty(at string, raw rawReceiver, out *Receiver) {
+// readPagerDuty reads the integration key, and the endpoint if it is not the default.
+func (c *checker) readPagerDuty(at string, raw rawReceiver, out *Receiver) {
 	if !raw.RoutingKey.set {
 		c.addMissing(at+".routing_key", "specify where the Events API v2 integration key is stored: %s", sources)
 	}
 	out.RoutingKey = c.secret(at+".routing_key", raw.RoutingKey)
 	if raw.URL.text.set || raw.URL.secret.set {
-		c.hook(at, raw, out)
+		c.readWebhook(at, raw, out)
 		return
 	}
 	out.URL = pagerDutyEvents
 }
 
-// address is not quoted: it could hold a token.
-func (c *checker) address(at, v string) {
+// checkURL validates an HTTP or HTTPS URL. Errors omit the URL, because it may contain a token.
+func (c *checker) checkURL(at, v string) {
 	u, err := url.Parse(v)
 	switch {
 	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
@@ -178,7 +178,7 @@ func (c *checker) address(at, v string) {
 	}
 }
 
-func (c *checker) mail(at string, raw rawReceiver, out *Receiver) {
+func (c *checker) readMail(at string, raw rawReceiver, out *Receiver) {
 	if v, ok := c.required(at+".server", raw.Server, "the mail server as host:port, such as smtp.example.org:587"); ok {
 		if host, port, err := net.SplitHostPort(v); err != nil || host == "" || !validPort(port) {
 			c.add(at+".server", "%q is not host:port", v)
@@ -188,14 +188,14 @@ func (c *checker) mail(at string, raw rawReceiver, out *Receiver) {
 	out.Security = "starttls"
 	c.word(at+".security", raw.Security, []string{"starttls", "tls", "none"}, &out.Security)
 	if v, ok := c.required(at+".from", raw.From, "the sender's address"); ok {
-		out.From = c.mailbox(at+".from", v)
+		out.From = c.checkMailAddress(at+".from", v)
 	}
 	to, ok := c.list(at+".to", raw.To.listed(), "[ops@example.org]")
 	if !raw.To.set || ok && len(to) == 0 {
 		c.addMissing(at+".to", "at least one address")
 	}
 	for i, v := range to {
-		out.To = append(out.To, c.mailbox(fmt.Sprintf("%s.to[%d]", at, i), v))
+		out.To = append(out.To, c.checkMailAddress(fmt.Sprintf("%s.to[%d]", at, i), v))
 	}
 	out.User, _ = c.scalar(at+".user", raw.User)
 	out.Password = c.secret(at+".password", raw.Password)
@@ -207,8 +207,8 @@ func (c *checker) mail(at string, raw rawReceiver, out *Receiver) {
 	}
 }
 
-// mailbox takes one address, with a name before it or without.
-func (c *checker) mailbox(at, v string) string {
+// checkMailAddress validates one email address, with an optional display name.
+func (c *checker) checkMailAddress(at, v string) string {
 	if _, err := mail.ParseAddress(v); err != nil || strings.ContainsAny(v, "\r\n") {
 		c.add(at, "%q is not a valid email address", v)
 	}

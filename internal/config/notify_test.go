@@ -9,13 +9,13 @@ import (
 
 func withReceiver(t *testing.T, receiver string) string {
 	t.Helper()
-	return changed(t, approve, approve+"    notify: {receivers: ["+receiver+"]}\n")
+	return editMinimal(t, approve, approve+"    notify: {receivers: ["+receiver+"]}\n")
 }
 
 func TestPagerDutyReceiver_DefaultsToTheUSEndpoint(t *testing.T) {
 	const eu = "https://events.eu.pagerduty.com/v2/enqueue"
 	for extra, want := range map[string]string{"": "https://events.pagerduty.com/v2/enqueue", `, url: "` + eu + `"`: eu} {
-		r := parsed(t, withReceiver(t, "{name: pd, kind: pagerduty, routing_key: {env: KEY}"+extra+"}")).Notify.Receivers[0]
+		r := mustParse(t, withReceiver(t, "{name: pd, kind: pagerduty, routing_key: {env: KEY}"+extra+"}")).Notify.Receivers[0]
 		if r.URL != want || r.RoutingKey == nil {
 			t.Errorf("url %q, routing key %v; want %q and a key", r.URL, r.RoutingKey, want)
 		}

@@ -12,7 +12,7 @@ import (
 	"migrator/internal/config"
 )
 
-// withNodes is the smallest migrations.yaml with other brokers and controllers.
+// withNodes returns the minimal migrations.yaml with the given brokers and controllers.
 func withNodes(t *testing.T, brokers, controllers string) string {
 	t.Helper()
 	data, err := os.ReadFile("testdata/minimal.good.yaml")
@@ -31,7 +31,7 @@ func withNodes(t *testing.T, brokers, controllers string) string {
 		"\n    controllers:\n      - " + strings.ReplaceAll(controllers, "\n", "\n      - ") + "\n    soak:" + tail
 }
 
-func described(m config.Migration) []string {
+func describeNodes(m config.Migration) []string {
 	var out []string
 	for _, n := range m.Nodes {
 		out = append(out, strings.TrimSpace(fmt.Sprintf("%d %s %s", n.ID, n.Host, n.Rack)))
@@ -39,7 +39,7 @@ func described(m config.Migration) []string {
 	return out
 }
 
-func TestOneEntryDescribesManyNodes(t *testing.T) {
+func TestRange_ExpandsToNodes(t *testing.T) {
 	for name, c := range map[string]struct {
 		brokers, controllers string
 		want                 []string
@@ -69,14 +69,14 @@ func TestOneEntryDescribesManyNodes(t *testing.T) {
 			if c.controllers == "" {
 				want = append(want, "3001 c1", "3002 c2", "3003 c3")
 			}
-			if diff := cmp.Diff(want, described(f.Migrations[0])); diff != "" {
+			if diff := cmp.Diff(want, describeNodes(f.Migrations[0])); diff != "" {
 				t.Errorf("nodes differ (-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-func TestAnOverrideHoldsForEachNodeOfItsEntry(t *testing.T) {
+func TestRange_OverridesApplyToEachNode(t *testing.T) {
 	f, err := config.Parse("f.yaml", []byte(withNodes(t, `{id: 1-2, host: "b[1:2]", properties: "/other/{host}", commands: {stop: [halt, "{id}"]}}`, "")))
 	if err != nil {
 		t.Fatal(err)
@@ -87,7 +87,7 @@ func TestAnOverrideHoldsForEachNodeOfItsEntry(t *testing.T) {
 	}
 }
 
-func TestAFaultOfAnEntryForManyIsNamedOnce(t *testing.T) {
+func TestRange_ReportsErrorOnce(t *testing.T) {
 	for name, c := range map[string]struct{ brokers, want string }{
 		"fewer hosts than ids":   {`{id: 1-60, host: "b[01:59]"}`, `brokers[0].host: 59 hosts (b01 to b59) for 60 IDs (1 to 60): they are paired in order, so both ranges must have the same length`},
 		"one host for all":       {`{id: 1-60, host: b1}`, `brokers[0].host: the same host for 60 IDs (1 to 60): make it a range too, such as "b[1:60]", or put {id} in it`},

@@ -9,11 +9,11 @@ import (
 	"migrator/internal/zkread/zkconnect"
 )
 
-// Retire says how a journey ends ZooKeeper.
+// Retire configures how an upgrade decommissions ZooKeeper.
 type Retire struct {
-	Quiet time.Duration // so long nobody else may have had a session
-	// Servers are those of zookeeper.connect in its order, with host, port, access and
-	// the stop command. None: a person stops them.
+	Quiet time.Duration // how long ZooKeeper must have had no sessions from other clients
+	// Servers lists the servers of zookeeper.connect in order, with host, port, access and stop
+	// command. If it is empty, an operator stops them.
 	Servers []Node
 }
 
@@ -31,8 +31,8 @@ func (c *checker) retire(at string, raw rawRetire, m *Migration) {
 		return
 	}
 	for i, address := range ensemble.Servers {
-		host, port, _ := net.SplitHostPort(address) // as Parse has joined them
-		// As a controller it has a port of its own, for {port}.
+		host, port, _ := net.SplitHostPort(address) // Parse returns valid host:port pairs
+		// The controller role makes the {port} placeholder available.
 		n := Node{Node: cluster.Node{ID: int32(i + 1), Role: cluster.Controller, Host: host}}
 		n.Port, _ = strconv.Atoi(port)
 		c.access(source{c: c, nodeAt: at, defaultsAt: at, own: rawSettings{Access: raw.Access}}, &n)
@@ -43,5 +43,5 @@ func (c *checker) retire(at string, raw rawRetire, m *Migration) {
 	}
 }
 
-// Address is host:port of a node that has a port.
+// Address returns host:port for a node that has a port.
 func (n Node) Address() string { return net.JoinHostPort(n.Host, strconv.Itoa(n.Port)) }

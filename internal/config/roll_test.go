@@ -10,6 +10,6 @@ func TestRoll_RejectsContradictions(t *testing.T) {
 		"roll: {warm_up: -1m}":                             "3:21: migrations[0].roll.warm_up: must not be negative",
 		"roll: {batch: adaptive}\n    canary: {off: true}": "3:19: migrations[0].roll.batch: adaptive needs the canary to measure latency: enable the canary, or use node or rack",
 	} {
-		refused(t, changed(t, "    zookeeper:", "    "+keys+"\n    zookeeper:"), want)
+		assertProblems(t, editMinimal(t, "    zookeeper:", "    "+keys+"\n    zookeeper:"), want)
 	}
 }

@@ -13,7 +13,7 @@ const (
 	OAuthBearer = "OAUTHBEARER"
 )
 
-// SASL is a user and the way to prove it.
+// SASL is a SASL mechanism with its credentials.
 type SASL struct {
 	Mechanism string // PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI or OAUTHBEARER; DIGEST-MD5 or GSSAPI for ZooKeeper
 	User      string
@@ -24,15 +24,16 @@ type SASL struct {
 	OAuth           *OAuth    // with OAUTHBEARER
 }
 
-// DefaultTicketCache stands for the cache that kinit would use.
+// DefaultTicketCache selects the cache that kinit would use.
 const DefaultTicketCache = "default"
 
-// DefaultKeytab stands for default_keytab_name of krb5.conf, or else krb5.keytab in the home directory.
+// DefaultKeytab selects default_keytab_name from krb5.conf, or else krb5.keytab in the home
+// directory.
 const DefaultKeytab = "default"
 
 // Kerberos is a principal with its keytab or its ticket cache, and the service that it authenticates to.
 type Kerberos struct {
-	Principal   string   // without a realm, it is in the default realm; empty: that of the ticket cache
+	Principal   string   // the realm is optional; empty: the principal of the ticket cache
 	Keytab      string   // a path or DefaultKeytab
 	TicketCache string   // a path or DefaultTicketCache; it is tried before the keytab
 	Service     string   // the first part of the servers' principals
@@ -41,11 +42,11 @@ type Kerberos struct {
 	Conf        string   // krb5.conf; empty: $KRB5_CONFIG or /etc/krb5.conf
 }
 
-// OAuth is a ready token, or the client credentials that get one.
+// OAuth is a pre-issued token, or the client credentials to request one.
 type OAuth struct {
 	Token        *SecretSource
 	TokenURL     string
-	TokenCA      string // PEM; empty: the system's authorities
+	TokenCA      string // PEM; empty: the system CAs
 	TokenTLS     *TLS   // in place of TokenCA
 	Audience     string
 	ClientID     string
@@ -96,7 +97,7 @@ func (c *checker) kafkaSASL(at string, raw *rawSASL) *SASL {
 	if _, ok := c.required(at+".mechanism", raw.Mechanism, oneOf(kafkaMechanisms())); ok {
 		c.word(at+".mechanism", raw.Mechanism, kafkaMechanisms(), &out.Mechanism)
 	}
-	c.credentials(at, raw, out, "kafka")
+	c.readCredentials(at, raw, out, "kafka")
 	return out
 }
 
@@ -109,12 +110,12 @@ func (c *checker) zooKeeperSASL(at string, raw *rawSASL) *SASL {
 		out.Mechanism = GSSAPI
 	}
 	c.word(at+".mechanism", raw.Mechanism, []string{"DIGEST-MD5", GSSAPI}, &out.Mechanism)
-	c.credentials(at, raw, out, "zookeeper")
+	c.readCredentials(at, raw, out, "zookeeper")
 	return out
 }
 
-// credentials reads the keys of the mechanism, and rejects those of the others.
-func (c *checker) credentials(at string, raw *rawSASL, out *SASL, service string) {
+// readCredentials reads the keys of the mechanism, and rejects those of the others.
+func (c *checker) readCredentials(at string, raw *rawSASL, out *SASL, service string) {
 	const password = "PLAIN, SCRAM or DIGEST-MD5"
 	family := password
 	switch {
@@ -185,7 +186,7 @@ func (c *checker) kerberos(at string, raw *rawSASL, service string) *Kerberos {
 	return out
 }
 
-// extensionPattern is that of RFC 7628, without the reserved key auth.
+// extensionPattern matches an RFC 7628 extension. The reserved key auth is rejected separately.
 var extensionPattern = regexp.MustCompile(`^[A-Za-z]+=[ -~]*$`)
 
 func (c *checker) oauth(at string, raw *rawSASL) *OAuth {
@@ -225,7 +226,7 @@ func (c *checker) oauth(at string, raw *rawSASL) *OAuth {
 	return out
 }
 
-// jaasFile reads where a node's JAAS file is, for nodes whose command line does not say.
+// jaasFile reads the path of a node's JAAS file, for nodes whose command line does not include it.
 func (c *checker) jaasFile(s source, in filler, n *Node) {
 	at, raw := s.text("jaas_file", func(r rawSettings) text { return r.JAASFile })
 	if v, ok := c.scalar(at, raw); ok {

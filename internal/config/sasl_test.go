@@ -30,7 +30,7 @@ func TestSASL_ComesFromAClientFile(t *testing.T) {
 			return config.SASL{Mechanism: "OAUTHBEARER", OAuth: &config.OAuth{Token: &config.SecretSource{File: "/run/token"}}}
 		},
 	} {
-		path := clientFile(t, text)
+		path := writeClientFile(t, text)
 		f, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: `+path)))
 		if err != nil {
 			t.Fatal(err)

@@ -9,15 +9,15 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// text is one scalar as it is written: a version 3.10 must not become 3.1.
+// text is a YAML scalar in its original spelling, so that version 3.10 does not become 3.1.
 type text struct {
 	value string
 	set   bool
-	not   string // what stands there instead of a scalar
-	list  string // its values with commas between them, where that is a list of them
+	not   string // describes the node if it is not a scalar, such as "a list"
+	list  string // the comma-separated values, if the node is a list of scalars
 }
 
-// joined takes a list for a text that has commas in Kafka's own files.
+// joined converts a YAML list to a comma-separated value, as used in Kafka's properties files.
 func (t text) joined() text {
 	if t.list == "" {
 		return t
@@ -25,7 +25,7 @@ func (t text) joined() text {
 	return text{value: t.list, set: true}
 }
 
-// UnmarshalYAML keeps any scalar; a list or mapping is remembered, not refused.
+// UnmarshalYAML stores any scalar. A list or mapping is recorded for later validation.
 func (t *text) UnmarshalYAML(node ast.Node) error {
 	t.set = true
 	if joined, ok := splitScalar(unwrap(node)); ok {
@@ -36,13 +36,13 @@ func (t *text) UnmarshalYAML(node ast.Node) error {
 	case *ast.StringNode:
 		t.value = n.Value
 		if n.Token.Type == token.StringType {
-			t.value = typed(n.Value)
+			t.value = trimPasted(n.Value)
 		}
 	case *ast.LiteralNode:
 		t.value = n.Value.Value
 	case *ast.SequenceNode:
 		t.not = "a list"
-		t.list = commas(n)
+		t.list = joinScalars(n)
 	case *ast.MappingNode, *ast.MappingValueNode:
 		t.not = "a mapping"
 	case nil:
@@ -53,11 +53,11 @@ func (t *text) UnmarshalYAML(node ast.Node) error {
 	return nil
 }
 
-func commas(list *ast.SequenceNode) string {
+func joinScalars(list *ast.SequenceNode) string {
 	var values []string
 	for _, item := range list.Values {
 		var one text
-		if _ = one.UnmarshalYAML(item); one.not != "" { // keeps any shape
+		if _ = one.UnmarshalYAML(item); one.not != "" { // never fails
 			return ""
 		}
 		values = append(values, one.value)
@@ -65,9 +65,9 @@ func commas(list *ast.SequenceNode) string {
 	return strings.Join(values, ",")
 }
 
-// typed is an unquoted text without what word processors and web pages put around it:
-// blanks that are none to YAML, and quotes that are none.
-func typed(text string) string {
+// trimPasted strips the Unicode spaces and typographic quotes that word processors and web pages
+// add around a value. YAML treats them as part of an unquoted scalar.
+func trimPasted(text string) string {
 	text = strings.TrimFunc(text, unicode.IsSpace)
 	first, n := utf8.DecodeRuneInString(text)
 	last, m := utf8.DecodeLastRuneInString(text)
@@ -77,8 +77,9 @@ func typed(text string) string {
 	return text
 }
 
-// splitScalar answers the one scalar that is written as a mapping, or that goccy/go-yaml (1.19) takes for a mapping:
-// b1:9092 in a flow list in a flow mapping. YAML wants a blank after such a colon.
+// splitScalar recovers a scalar that was parsed as a mapping: an unquoted {id}, or b1:9092 in a
+// flow list inside a flow mapping. goccy/go-yaml 1.19 splits the latter, although YAML requires a
+// space after such a colon.
 func splitScalar(node ast.Node) (string, bool) {
 	pairs := entries(node)
 	if len(pairs) != 1 || pairs[0].Value == nil {
@@ -98,14 +99,14 @@ func splitScalar(node ast.Node) (string, bool) {
 	return key.Value + ":" + value.Value, true
 }
 
-// texts is a list of scalars, or the single value that stands in its place.
+// texts is a list of scalars, or a single value in place of the list.
 type texts struct {
 	items []text
 	set   bool
 	one   *text
 }
 
-// UnmarshalYAML takes a list, and keeps anything else for validation.
+// UnmarshalYAML decodes a list, and records any other node for later validation.
 func (t *texts) UnmarshalYAML(node ast.Node) error {
 	t.set = true
 	list, ok := unwrap(node).(*ast.SequenceNode)
@@ -116,7 +117,7 @@ func (t *texts) UnmarshalYAML(node ast.Node) error {
 	for _, item := range list.Values {
 		var one text
 		if item != nil && item.Type() != ast.NullType {
-			_ = one.UnmarshalYAML(item) // keeps any shape
+			_ = one.UnmarshalYAML(item) // never fails
 		}
 		t.items = append(t.items, one)
 	}

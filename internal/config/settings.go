@@ -10,21 +10,21 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// ofEnvironment is a variable of a shell, a compose file or a template. What has a colon
-// belongs to one of Kafka's config providers.
-var ofEnvironment = regexp.MustCompile(`\$\{\w+\}|\{\{[^{}]*\}\}`)
+// unexpandedVariablePattern matches a shell, Compose or template variable. It excludes ${...} with
+// a colon, which refers to a Kafka config provider.
+var unexpandedVariablePattern = regexp.MustCompile(`\$\{\w+\}|\{\{[^{}]*\}\}`)
 
-// settings are the defaults' with those of the node over them, key by key; an empty
-// list at the node is none at all.
+// settings merges the node's settings over the defaults, key by key. An empty list on the node
+// clears the defaults.
 func (c *checker) settings(s source, in filler, n *Node) {
 	own := map[string]bool{}
 	for _, r := range s.own.Settings {
 		own[r.Key.value] = true
 	}
 	if s.own.Settings == nil || len(own) > 0 {
-		c.properties(s.defaultsAt+".settings", s.common.Settings, own, in, n)
+		c.addProperties(s.defaultsAt+".settings", s.common.Settings, own, in, n)
 	}
-	c.properties(s.nodeAt+".settings", s.own.Settings, nil, in, n)
+	c.addProperties(s.nodeAt+".settings", s.own.Settings, nil, in, n)
 	if len(own) > 0 {
 		c.checkKRaftValues(s.nodeAt+".settings", n)
 	} else {
@@ -32,74 +32,77 @@ func (c *checker) settings(s source, in filler, n *Node) {
 	}
 }
 
-// properties takes lines for a node's file, except for what the node itself says.
-func (c *checker) properties(at string, raw []rawSetting, except map[string]bool, in filler, n *Node) {
+// addProperties validates the properties in raw and adds them to the node, skipping the keys in
+// except.
+func (c *checker) addProperties(at string, raw []rawSetting, except map[string]bool, in filler, n *Node) {
 	for i, r := range raw {
-		here := fmt.Sprintf("%s[%d]", at, i)
+		entryPath := fmt.Sprintf("%s[%d]", at, i)
 		if except[r.Key.value] {
 			continue
 		}
-		key, ok := c.required(here+".key", r.Key, "a Kafka property, such as log.dirs")
-		secret := c.secret(here+".value", r.Value.secret)
-		value, _ := c.scalar(here+".value", r.Value.text.joined())
+		key, ok := c.required(entryPath+".key", r.Key, "a Kafka property, such as log.dirs")
+		secret := c.secret(entryPath+".value", r.Value.secret)
+		value, _ := c.scalar(entryPath+".value", r.Value.text.joined())
 		if !r.Value.text.set && !r.Value.secret.set {
-			c.addMissing(here+".value", "write \"\" for an empty value")
+			c.addMissing(entryPath+".value", "write \"\" for an empty value")
 		}
 		if !ok {
 			continue
 		}
 		if strings.ContainsAny(key, "\r\n\x00 =:") {
-			name, _, _ := strings.Cut(key, "=") // what follows could be a secret
-			c.add(here+".key", "%q is not a valid property name", name)
+			name, _, _ := strings.Cut(key, "=") // the rest could be a secret
+			c.add(entryPath+".key", "%q is not a valid property name", name)
 			continue
 		}
 		if strings.ContainsAny(value, "\r\n\x00") {
-			c.add(here+".value", "the value must be a single line")
+			c.add(entryPath+".value", "the value must be a single line")
 		}
-		one := Setting{Key: key, Modes: c.modes(here+".modes", r.Modes, n.Role)}
-		if slices.ContainsFunc(n.Settings, one.overlaps) {
-			c.add(here+".key", "%s is set twice", key)
+		setting := Setting{Key: key, Modes: c.modes(entryPath+".modes", r.Modes, n.Role)}
+		if slices.ContainsFunc(n.Settings, setting.overlaps) {
+			c.add(entryPath+".key", "%s is set twice", key)
 		}
 		if secret != nil && !configgen.Secret(key) {
-			c.add(here+".value", "the value of %s is shown in plans and on the dashboard, so it cannot be a secret: write the value itself, or use a Kafka config provider", key)
+			c.add(entryPath+".value", "the value of %s is shown in plans and on the dashboard, so it cannot be a secret: write the value itself, or use a Kafka config provider", key)
 		}
 		if configgen.Redact(key, value) != value && !strings.Contains(value, "${") {
-			c.warn(here+".value", "this secret is visible to everyone who can read this file: specify where it is stored instead, %s", sources)
+			c.warn(entryPath+".value", "this secret is visible to everyone who can read this file: specify where it is stored instead, %s", sources)
 		}
 		in.hushed = configgen.Secret(key)
-		if found := ofEnvironment.FindString(value); found != "" && !in.hushed {
-			c.add(here+".value", "%s is not expanded, because Kafka does not substitute variables: write the value itself", found)
+		if found := unexpandedVariablePattern.FindString(value); found != "" && !in.hushed {
+			c.add(entryPath+".value", "%s is not expanded, because Kafka does not substitute variables: write the value itself", found)
 		}
-		one.Value = in.fill(here+".value", value)
+		setting.Value = in.fill(entryPath+".value", value)
 		if secret != nil {
-			one.Secret = &LateSecret{From: secret}
+			setting.Secret = &LateSecret{From: secret}
 		}
-		n.Settings = append(n.Settings, one)
+		n.Settings = append(n.Settings, setting)
 	}
 }
 
-// folders warns of two answers to one question: format writes to log_dirs, and the
-// controller looks where its file says.
+// folders warns if a controller's log_dirs conflicts with the directories in its settings. The
+// format command writes to log_dirs, but the controller uses the directories in its properties
+// file.
 func (c *checker) folders(s source, n *Node) {
 	at, _ := s.texts("log_dirs", func(r rawSettings) texts { return r.LogDirs })
 	if n.Role != cluster.Controller || n.Contained() {
 		return
 	}
-	var said []string
-	for _, one := range n.Settings {
-		if slices.Contains([]string{"log.dirs", "log.dir", "metadata.log.dir"}, one.Key) {
-			for dir := range strings.SplitSeq(one.Value, ",") {
-				said = append(said, strings.TrimSpace(dir))
+	var configured []string
+	for _, setting := range n.Settings {
+		if slices.Contains([]string{"log.dirs", "log.dir", "metadata.log.dir"}, setting.Key) {
+			for dir := range strings.SplitSeq(setting.Value, ",") {
+				configured = append(configured, strings.TrimSpace(dir))
 			}
 		}
 	}
-	if len(said) > 0 && !slices.ContainsFunc(said, func(dir string) bool { return slices.Contains(n.LogDirs, dir) }) {
+	if len(configured) > 0 && !slices.ContainsFunc(configured, func(dir string) bool { return slices.Contains(n.LogDirs, dir) }) {
 		c.warn(at, "%s here, but log.dirs in `settings` is %s, so the controller would not use the formatted directory. Write the same directory in both places",
-			strings.Join(n.LogDirs, ", "), strings.Join(said, ", "))
+			strings.Join(n.LogDirs, ", "), strings.Join(configured, ", "))
 	}
 }
 
-// Contained says whether a node may see its folders under other names than its machine.
+// Contained reports whether the node may run in a container, where paths can differ from those on
+// its host.
 func (n Node) Contained() bool {
 	m, ok := n.Manager()
 	return n.Access.Container() != "" || n.Deliver != nil || ok && m.Kind == "docker"

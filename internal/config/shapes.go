@@ -10,39 +10,39 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// shape is how a part may be written besides its full form, where that is clear.
+// shape describes the unambiguous shorthand notations that a section accepts.
 type shape struct {
-	word       string // a single word is the value of this key: access: ssh
-	key, value string // of a list: also a mapping from this key's values to that one's
-	form       string // what to write where something else stands
+	scalarKey  string // the key that a bare scalar sets, such as kind for `access: ssh`
+	key, value string // for a list written as a mapping: the fields that its keys and values set
+	example    string // the correct notation, for error messages
 }
 
-// shapes has the parts of migrations.yaml by their keys.
+// shapes maps the section keys of migrations.yaml to their notations.
 var shapes = map[string]shape{
-	"access":            {word: "kind", form: "{kind: ssh}"},
-	"zookeeper":         {word: "connect", form: "{connect: \"zk1:2181,zk2:2181,zk3:2181/kafka\"}"},
-	"kafka":             {form: "{version: 3.9.2, bootstrap: [\"b1:9092\", \"b2:9092\"]}"},
-	"quorum":            {word: "mode", form: "{mode: static}"},
-	"listener":          {word: "name", form: "{name: CONTROLLER, protocol: PLAINTEXT, port: 9093}"},
-	"commands":          {form: "{start: [systemctl, start, kafka], stop: [systemctl, stop, kafka]}"},
-	"gates":             {form: "{good_polls: 3, poll_interval: 2s}"},
-	"drill":             {form: "{kinds: [clean, crash], max_unavailable: 15s}"},
-	"roll":              {word: "batch", form: "{batch: rack}"},
-	"canary":            {form: "{topic: __migrator_canary}, or {off: true}"},
-	"hooks":             {form: "{before_node: [silence-alerts, \"{host}\"]}"},
-	"require_rehearsal": {word: "within", form: "{within: 720h}"},
-	"tls":               {form: "{ca: /etc/migrator/ca.pem}, or {} to trust the system CAs"},
-	"sasl":              {form: "{mechanism: SCRAM-SHA-512, user: migrator, password: {env: KAFKA_PASSWORD}}"},
-	"digest":            {form: "{user: migrator, password: {env: ZK_PASSWORD}}"},
+	"access":            {scalarKey: "kind", example: "{kind: ssh}"},
+	"zookeeper":         {scalarKey: "connect", example: "{connect: \"zk1:2181,zk2:2181,zk3:2181/kafka\"}"},
+	"kafka":             {example: "{version: 3.9.2, bootstrap: [\"b1:9092\", \"b2:9092\"]}"},
+	"quorum":            {scalarKey: "mode", example: "{mode: static}"},
+	"listener":          {scalarKey: "name", example: "{name: CONTROLLER, protocol: PLAINTEXT, port: 9093}"},
+	"commands":          {example: "{start: [systemctl, start, kafka], stop: [systemctl, stop, kafka]}"},
+	"gates":             {example: "{good_polls: 3, poll_interval: 2s}"},
+	"drill":             {example: "{kinds: [clean, crash], max_unavailable: 15s}"},
+	"roll":              {scalarKey: "batch", example: "{batch: rack}"},
+	"canary":            {example: "{topic: __migrator_canary}, or {off: true}"},
+	"hooks":             {example: "{before_node: [silence-alerts, \"{host}\"]}"},
+	"require_rehearsal": {scalarKey: "within", example: "{within: 720h}"},
+	"tls":               {example: "{ca: /etc/migrator/ca.pem}, or {} to trust the system CAs"},
+	"sasl":              {example: "{mechanism: SCRAM-SHA-512, user: migrator, password: {env: KAFKA_PASSWORD}}"},
+	"digest":            {example: "{user: migrator, password: {env: ZK_PASSWORD}}"},
 
-	"migrations":  {key: "name", form: "- name: payments, with its other keys indented under name"},
-	"brokers":     {key: "id", value: "host", form: "- {id: 1, host: b1}"},
-	"controllers": {key: "id", value: "host", form: "- {id: 3001, host: c1}"},
-	"settings":    {key: "key", value: "value", form: "- {key: log.dirs, value: /var/lib/kafka}"},
-	"soak":        {key: "phase", value: "duration", form: "- {phase: dual-write, duration: 72h}"},
-	"waivers":     {key: "code", value: "reason", form: "- {code: MIG283, reason: scratch topics with one replica}"},
-	"receivers":   {key: "name", form: "- {name: pager, kind: webhook, url: \"https://pager.example.org/in\"}"},
-	"roles":       {key: "value", value: "role", form: "- {value: kafka-admins, role: approver}"},
+	"migrations":  {key: "name", example: "- name: payments, with its other keys indented under name"},
+	"brokers":     {key: "id", value: "host", example: "- {id: 1, host: b1}"},
+	"controllers": {key: "id", value: "host", example: "- {id: 3001, host: c1}"},
+	"settings":    {key: "key", value: "value", example: "- {key: log.dirs, value: /var/lib/kafka}"},
+	"soak":        {key: "phase", value: "duration", example: "- {phase: dual-write, duration: 72h}"},
+	"waivers":     {key: "code", value: "reason", example: "- {code: MIG283, reason: scratch topics with one replica}"},
+	"receivers":   {key: "name", example: "- {name: pager, kind: webhook, url: \"https://pager.example.org/in\"}"},
+	"roles":       {key: "value", value: "role", example: "- {value: kafka-admins, role: approver}"},
 }
 
 func lastKey(path string) string {
@@ -50,15 +50,15 @@ func lastKey(path string) string {
 	return path[strings.LastIndexByte(path, '.')+1:]
 }
 
-// formOf is what to write for a mapping.
-func formOf(at string, t reflect.Type) string {
-	if form := shapes[lastKey(at)].form; form != "" {
+// mappingExample returns an example of the expected mapping for an error message.
+func mappingExample(at string, t reflect.Type) string {
+	if form := shapes[lastKey(at)].example; form != "" {
 		return strings.TrimPrefix(form, "- ")
 	}
-	return "key: value, with the keys " + listed(keysIn(t))
+	return "key: value, with the keys " + joinKeys(yamlFields(t))
 }
 
-func shapeOf(node ast.Node) string {
+func describeNodeType(node ast.Node) string {
 	switch node.(type) {
 	case *ast.SequenceNode:
 		return "a list"
@@ -68,8 +68,8 @@ func shapeOf(node ast.Node) string {
 	return "a single value"
 }
 
-// reshape gives a part its full form where another one is clear, and leaves it as it
-// is otherwise. New nodes keep the places of the old ones.
+// reshape expands an unambiguous shorthand to its full form, and returns other nodes unchanged. New
+// nodes keep the original source positions.
 func (r *reader) reshape(at string, node ast.Node, kind reflect.Type) ast.Node {
 	full, s := r.resolve(at, node), shapes[lastKey(at)]
 	if full == nil || full.Type() == ast.NullType {
@@ -78,7 +78,7 @@ func (r *reader) reshape(at string, node ast.Node, kind reflect.Type) ast.Node {
 	word, single := full.(ast.ScalarNode)
 	switch {
 	case kind.Kind() == reflect.Slice && len(entries(full)) > 0 && s.key != "":
-		return r.listOf(full, s, keysIn(kind.Elem()))
+		return r.mappingToList(full, s, yamlFields(kind.Elem()))
 	case !single || strings.HasSuffix(at, "]"):
 		return node
 	case kind == reflect.TypeFor[*rawTLS]() && yes(word.GetToken().Value):
@@ -86,72 +86,73 @@ func (r *reader) reshape(at string, node ast.Node, kind reflect.Type) ast.Node {
 	case kind == reflect.TypeFor[*rawTLS]() && no(word.GetToken().Value), lastKey(at) == "canary" && yes(word.GetToken().Value):
 		return ast.Null(word.GetToken())
 	case lastKey(at) == "canary" && no(word.GetToken().Value):
-		return mappingOf(word.GetToken(), "off", ast.String(token.String("true", "true", word.GetToken().Position)))
-	case kind == reflect.TypeFor[[]rawSetting]() && strings.Contains(textOf(full), "="):
-		return propertyLines(full)
-	case takesKeys(kind) && assignment.MatchString(word.GetToken().Value): // version:3.9.2
+		return newMapping(word.GetToken(), "off", ast.String(token.String("true", "true", word.GetToken().Position)))
+	case kind == reflect.TypeFor[[]rawSetting]() && strings.Contains(scalarValue(full), "="):
+		return parsePropertyLines(full)
+	case isMappingType(kind) && assignment.MatchString(word.GetToken().Value): // version:3.9.2
 		m := assignment.FindStringSubmatch(word.GetToken().Value)
-		if _, ok := find(keysIn(structOf(kind)), m[1]); ok {
+		if _, ok := findField(yamlFields(derefType(kind)), m[1]); ok {
 			name := ast.String(token.String(word.GetToken().Value, "", word.GetToken().Position))
 			return ast.Mapping(word.GetToken(), true, ast.MappingValue(word.GetToken(), name, ast.Null(word.GetToken())))
 		}
 	}
-	if s.word != "" && takesKeys(kind) {
-		return mappingOf(word.GetToken(), s.word, word)
+	if s.scalarKey != "" && isMappingType(kind) {
+		return newMapping(word.GetToken(), s.scalarKey, word)
 	}
 	return node
 }
 
-func textOf(node ast.Node) string {
+func scalarValue(node ast.Node) string {
 	var t text
-	_ = t.UnmarshalYAML(node) // keeps any shape
+	_ = t.UnmarshalYAML(node) // never fails
 	return t.value
 }
 
-// propertyLines are settings as a properties file has them.
-func propertyLines(node ast.Node) ast.Node {
+// parsePropertyLines converts text in properties syntax to a list of settings.
+func parsePropertyLines(node ast.Node) ast.Node {
 	list, at := ast.Sequence(node.GetToken(), true), node.GetToken()
-	for line := range strings.Lines(textOf(node)) {
+	for line := range strings.Lines(scalarValue(node)) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
 		if key == "" || key[0] == '#' {
 			continue
 		}
-		one := mappingOf(at, "key", ast.String(token.String(strings.TrimSpace(key), "", at.Position)))
-		one.Values = append(one.Values, mappingOf(at, "value", ast.String(token.String(strings.TrimSpace(value), "", at.Position))).Values...)
+		one := newMapping(at, "key", ast.String(token.String(strings.TrimSpace(key), "", at.Position)))
+		one.Values = append(one.Values, newMapping(at, "value", ast.String(token.String(strings.TrimSpace(value), "", at.Position))).Values...)
 		list.Values = append(list.Values, one)
 	}
 	return list
 }
 
-func structOf(kind reflect.Type) reflect.Type {
+func derefType(kind reflect.Type) reflect.Type {
 	if kind.Kind() == reflect.Pointer {
 		return kind.Elem()
 	}
 	return kind
 }
 
-// takesKeys says whether a raw type is a mapping.
-func takesKeys(kind reflect.Type) bool {
-	kind = structOf(kind)
+// isMappingType reports whether a raw type is decoded from a mapping.
+func isMappingType(kind reflect.Type) bool {
+	kind = derefType(kind)
 	return kind.Kind() == reflect.Struct && !reflect.PointerTo(kind).Implements(reflect.TypeFor[yaml.NodeUnmarshaler]())
 }
 
-// expandShorthand gives entries such as `dual-write: 72h` and log.dirs=/data their keys.
+// expandShorthand converts list entries such as `dual-write: 72h` and log.dirs=/data to full
+// mappings.
 func (r *reader) expandShorthand(at string, values []ast.Node, kind reflect.Type) []ast.Node {
 	s := shapes[lastKey(at)]
 	if s.value == "" {
 		return values
 	}
-	keys := keysIn(structOf(kind))
+	keys := yamlFields(derefType(kind))
 	var out []ast.Node
 	for _, v := range values {
 		full := r.resolve(at, v)
 		_, single := full.(ast.ScalarNode)
 		switch pairs := entries(full); {
-		case single && s.key == "key" && strings.Contains(textOf(full), "="):
-			out = append(out, propertyLines(full).(*ast.SequenceNode).Values...)
-		case len(pairs) == 1 && pairs[0].Value != nil && pairs[0].Value.Type() != ast.NullType && r.unknownKey(keyOf(pairs[0]), s, keys):
-			out = append(out, r.listOf(full, s, keys).(*ast.SequenceNode).Values...)
+		case single && s.key == "key" && strings.Contains(scalarValue(full), "="):
+			out = append(out, parsePropertyLines(full).(*ast.SequenceNode).Values...)
+		case len(pairs) == 1 && pairs[0].Value != nil && pairs[0].Value.Type() != ast.NullType && r.isUnknownKey(keyOf(pairs[0]), s, keys):
+			out = append(out, r.mappingToList(full, s, keys).(*ast.SequenceNode).Values...)
 		default:
 			out = append(out, v)
 		}
@@ -159,16 +160,16 @@ func (r *reader) expandShorthand(at string, values []ast.Node, kind reflect.Type
 	return out
 }
 
-// unknownKey says whether a key is none that an entry can have, however it is written.
-func (r *reader) unknownKey(name string, s shape, keys []field) bool {
+// isUnknownKey reports whether name matches no key of a list entry, even as a misspelling.
+func (r *reader) isUnknownKey(name string, s shape, keys []field) bool {
 	if s.key == "key" {
 		return strings.Contains(name, ".")
 	}
-	return name != "<<" && !strings.HasPrefix(name, "x-") && !assignment.MatchString(name) && nearest(name, keys) == ""
+	return name != "<<" && !strings.HasPrefix(name, "x-") && !assignment.MatchString(name) && suggestKey(name, keys) == ""
 }
 
-// alone makes a file of the one migration that stands there without its list.
-func alone(doc ast.Node) ast.Node {
+// wrapSingleMigration moves a migration that is written at the top level into a migrations list.
+func wrapSingleMigration(doc ast.Node) ast.Node {
 	m, ok := unwrap(doc).(*ast.MappingNode)
 	if !ok {
 		return doc
@@ -176,7 +177,7 @@ func alone(doc ast.Node) ast.Node {
 	has := func(key string) bool {
 		return slices.ContainsFunc(m.Values, func(e *ast.MappingValueNode) bool { return keyOf(e) == key })
 	}
-	if nearest := slices.ContainsFunc(m.Values, func(e *ast.MappingValueNode) bool { return levenshtein(folded(keyOf(e)), "migrations") < 4 }); nearest || !has("zookeeper") || !has("kafka") {
+	if hasList := slices.ContainsFunc(m.Values, func(e *ast.MappingValueNode) bool { return levenshtein(folded(keyOf(e)), "migrations") < 4 }); hasList || !has("zookeeper") || !has("kafka") {
 		return doc
 	}
 	file, one := *m, *m
@@ -190,16 +191,16 @@ func alone(doc ast.Node) ast.Node {
 	}
 	list := ast.Sequence(m.Start, false)
 	list.Values = []ast.Node{&one}
-	file.Values = append(file.Values, mappingOf(m.Start, "migrations", list).Values...)
+	file.Values = append(file.Values, newMapping(m.Start, "migrations", list).Values...)
 	return &file
 }
 
-// listOf makes a list of {dual-write: 72h}, and of the single entry that stands
-// without its dash.
-func (r *reader) listOf(node ast.Node, s shape, keys []field) ast.Node {
+// mappingToList converts a shorthand such as {dual-write: 72h}, or a single entry without its dash,
+// to a list.
+func (r *reader) mappingToList(node ast.Node, s shape, keys []field) ast.Node {
 	list := ast.Sequence(node.GetToken(), true)
 	for _, entry := range entries(node) {
-		if _, ok := find(keys, keyOf(entry)); ok {
+		if _, ok := findField(keys, keyOf(entry)); ok {
 			list.Values = []ast.Node{node}
 			return list
 		}
@@ -208,19 +209,19 @@ func (r *reader) listOf(node ast.Node, s shape, keys []field) ast.Node {
 		if entry.Key.IsMergeKey() || strings.HasPrefix(keyOf(entry), "x-") {
 			continue
 		}
-		one := mappingOf(entry.Start, s.key, entry.Key)
+		one := newMapping(entry.Start, s.key, entry.Key)
 		value := r.resolve("", entry.Value)
 		if inner := entries(value); len(inner) > 0 && s.key != "key" {
 			one.Values = append(one.Values, inner...)
 		} else if s.value != "" {
-			one.Values = append(one.Values, mappingOf(entry.Start, s.value, entry.Value).Values...)
+			one.Values = append(one.Values, newMapping(entry.Start, s.value, entry.Value).Values...)
 		}
 		list.Values = append(list.Values, one)
 	}
 	return list
 }
 
-func mappingOf(at *token.Token, key string, value ast.Node) *ast.MappingNode {
+func newMapping(at *token.Token, key string, value ast.Node) *ast.MappingNode {
 	name := ast.String(token.String(key, key, value.GetToken().Position))
 	return ast.Mapping(at, true, ast.MappingValue(at, name, value))
 }

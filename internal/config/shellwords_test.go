@@ -9,8 +9,8 @@ import (
 	"migrator/internal/config"
 )
 
-// withStart is a small valid file whose brokers have another start command.
-func withStart(t *testing.T, start, access string) error {
+// parseWithStart parses the minimal file with the given start command and access for its brokers.
+func parseWithStart(t *testing.T, start, access string) error {
 	t.Helper()
 	data, err := os.ReadFile("testdata/minimal.good.yaml")
 	if err != nil {
@@ -22,7 +22,7 @@ func withStart(t *testing.T, start, access string) error {
 	return err
 }
 
-func TestTextForAShellIsNamedWithWhatToWrite(t *testing.T) {
+func TestCommands_RejectShellSyntaxWithSuggestion(t *testing.T) {
 	for start, want := range map[string]string{
 		`["systemctl start kafka"]`:                               "start[0]: a single argument with spaces is treated as the program name: write [systemctl, start, kafka]",
 		`[sudo systemctl start kafka]`:                            "write [sudo, systemctl, start, kafka]",
@@ -46,14 +46,14 @@ func TestTextForAShellIsNamedWithWhatToWrite(t *testing.T) {
 		`[systemctl, start, "kafka@<id>"]`:                   "<id> is not expanded, because no shell or template engine reads this file: write {id}",
 		`[systemctl, start, kafka@%i]`:                       "%i is not expanded, because no shell or template engine reads this file: write {id}",
 	} {
-		err := withStart(t, start, "{kind: local}")
+		err := parseWithStart(t, start, "{kind: local}")
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.HasPrefix(err.Error(), "f.yaml:10:") || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s:\n got %v\nwant %s", start, err, want)
 		}
 	}
 }
 
-func TestWhatIsExpandedOrExistsStaysValid(t *testing.T) {
+func TestCommands_AcceptScriptsAndExistingPrograms(t *testing.T) {
 	tool := filepath.Join(t.TempDir(), "start -now")
 	if err := os.WriteFile(tool, []byte("#!/bin/sh\n"), 0o700); err != nil {
 		t.Fatal(err)
@@ -72,11 +72,11 @@ func TestWhatIsExpandedOrExistsStaysValid(t *testing.T) {
 		`[pgrep, -f, "kafka.Kafka /etc/kafka/{id}.properties$"]`,
 		`[lab, start, two words, "a & b", "${file:/x:key}"]`,
 	} {
-		if err := withStart(t, start, "{kind: local}"); err != nil {
+		if err := parseWithStart(t, start, "{kind: local}"); err != nil {
 			t.Errorf("%s: %v", start, err)
 		}
 	}
-	if err := withStart(t, `["systemctl start kafka@$ID"]`, "{kind: wrapper, argv: [ssh, b1]}"); err != nil {
+	if err := parseWithStart(t, `["systemctl start kafka@$ID"]`, "{kind: wrapper, argv: [ssh, b1]}"); err != nil {
 		t.Errorf("the shell behind ssh reads it: %v", err)
 	}
 }

@@ -11,24 +11,24 @@ import (
 
 // Routes from an older Kafka to the migration.
 const (
-	Documented = "documented" // software, protocol version, migration mode, KRaft: a roll for each
-	Express    = "express"    // the software comes with the roll into migration mode
+	Documented = "documented" // one rolling restart each for binaries, protocol version, migration mode and KRaft
+	Express    = "express"    // installs the binaries during the rolling restart into migration mode
 )
 
-// Software is one version of Kafka, and how a node's machine gets it. Its commands run
-// while the node is stopped, and may run twice.
+// Software is a Kafka version with the commands that install it on a node's host. Install and Back
+// run while the node is stopped, and must be idempotent.
 type Software struct {
 	Version string
 	Install []string
-	Back    []string // puts the version before it in place
-	Present []string // exits 0 where Install would find what it needs; may be empty
-	// Installed prints the version that is in place; may be empty.
+	Back    []string // reinstalls the previous version
+	Present []string // exits with 0 if the version is available to Install; may be empty
+	// Installed prints the installed version; may be empty.
 	Installed []string
 	// Unverified turns off the checks of the installation, before the stop and after install.
 	Unverified bool
 }
 
-// SoftwareOf finds what the node installs of a series.
+// SoftwareOf returns the node's software entry for a release series.
 func (n Node) SoftwareOf(series string) (Software, bool) {
 	i := slices.IndexFunc(n.Software, func(s Software) bool { return cluster.Series(s.Version) == series })
 	if i < 0 {
@@ -37,10 +37,11 @@ func (n Node) SoftwareOf(series string) (Software, bool) {
 	return n.Software[i], true
 }
 
-// Journey says that nodes have software: there are plans before and after the migration.
+// Journey reports whether the nodes have software entries, which add upgrade plans before and after
+// the migration.
 func (m Migration) Journey() bool { return len(m.Nodes) > 0 && len(m.Nodes[0].Software) > 0 }
 
-// Installs is the version of a series that every broker gets; empty: none.
+// Installs returns the version of a series to install on every broker, or "" if there is none.
 func (m Migration) Installs(series string) string {
 	if !m.Journey() {
 		return ""
@@ -51,10 +52,10 @@ func (m Migration) Installs(series string) string {
 	return ""
 }
 
-// Bridge is the version that the migration itself runs on.
+// Bridge returns the Kafka version that the migration runs on.
 func (m Migration) Bridge() string { return cmp.Or(m.Installs(cluster.Bridge), m.Kafka.Version) }
 
-// Before is the version that brokers run until they get that of a series.
+// Before returns the version that the brokers run before their upgrade to series.
 func (m Migration) Before(series string) string {
 	if series == cluster.Bridge {
 		return m.Kafka.Version
@@ -75,31 +76,31 @@ func (raw rawMigration) hasSoftware() bool {
 	return len(raw.BrokerDefaults.Software) > 0 || slices.ContainsFunc(raw.Brokers, func(n rawNode) bool { return len(n.Own.Software) > 0 })
 }
 
-// software reads a node's own list, or else that of its role.
+// software reads the node's software list, or else the default list for its role.
 func (c *checker) software(s source, in filler, n *Node, m Migration) {
 	at, list := s.nodeAt, s.own.Software
 	if list == nil {
 		at, list = s.defaultsAt, s.common.Software
 	}
 	for i, raw := range list {
-		here := fmt.Sprintf("%s.software[%d]", at, i)
-		version, ok := c.softwareVersion(here+".version", raw.Version, *n)
+		entryPath := fmt.Sprintf("%s.software[%d]", at, i)
+		version, ok := c.softwareVersion(entryPath+".version", raw.Version, *n)
 		if !ok {
 			c.unreadSoftware = true
 			continue
 		}
-		command := func(key string, raw texts, needed bool, why string) []string {
+		command := func(key string, raw texts, needed bool, purpose string) []string {
 			if raw.set {
-				return c.argv(here+"."+key, raw, in)
+				return c.argv(entryPath+"."+key, raw, in)
 			}
-			if needed && version != m.Kafka.Version && !n.Access.IsManual() { // a person knows how
-				c.addMissing(here+"."+key, "the command (argument list) that %s", why)
+			if needed && version != m.Kafka.Version && !n.Access.IsManual() { // manual nodes need no commands
+				c.addMissing(entryPath+"."+key, "the command (argument list) that %s", purpose)
 			}
 			return nil
 		}
-		first := n.Role == cluster.Controller && cluster.Series(version) == cluster.Bridge // it never ran another one
+		first := n.Role == cluster.Controller && cluster.Series(version) == cluster.Bridge // a new controller has no previous version
 		verify := true
-		c.boolean(here+".verify", raw.Verify, &verify)
+		c.boolean(entryPath+".verify", raw.Verify, &verify)
 		n.Software = append(n.Software, Software{Version: version, Unverified: !verify, Installed: command("installed", raw.Installed, false, ""),
 			Install: command("install", raw.Install, true, "installs Kafka "+version+" while the node is stopped"),
 			Back:    command("back", raw.Back, !first, "reinstalls the version before "+version+" for a revert"),
@@ -116,7 +117,7 @@ func (c *checker) softwareVersion(at string, raw text, n Node) (string, bool) {
 	v = beforeVersion.ReplaceAllString(v, "")
 	series := cluster.Series(v)
 	parsed, _ := cluster.ParseVersion(v)
-	other, twice := n.SoftwareOf(series)
+	other, duplicate := n.SoftwareOf(series)
 	switch {
 	case !versionPattern.MatchString(v):
 		c.add(at, "%q is malformed: write major.minor.patch, such as %s or %s", v, release.Bridge, release.Newest)
@@ -124,7 +125,7 @@ func (c *checker) softwareVersion(at string, raw text, n Node) (string, bool) {
 		c.add(at, "%s is not a known Apache Kafka version: %s", v, vendorHint(v))
 	case series != cluster.Bridge && series != cluster.Series4:
 		c.add(at, "%s is not a supported upgrade target: the path leads to Apache Kafka 3.9.x, and then to 4.1 or a later 4.x", v)
-	case twice:
+	case duplicate:
 		c.add(at, "%s and %s are in the same series: keep only one, because one rolling restart reaches it", v, other.Version)
 	default:
 		return v, true
@@ -136,11 +137,12 @@ func vendorHint(version string) string {
 	return "for Confluent Platform, add the suffix that its JARs have, such as " + version + "-ccs; for other vendors, write the Apache Kafka version that the build is based on"
 }
 
-// journey judges what the nodes' software says together: a roll ends with all on one version.
+// journey validates the upgrade path across all nodes. Each rolling restart must end with all nodes
+// on the same version.
 func (c *checker) journey(at string, raw rawMigration, m *Migration) {
 	c.word(at+".route", raw.Route, []string{Documented, Express}, &m.Route)
 	c.duration(at+".upgrade.watch_clients", raw.Upgrade.WatchClients, &m.WatchClients)
-	if c.unreadSoftware { // what seems to be missing is that entry
+	if c.unreadSoftware { // an invalid entry would also be reported as missing
 		c.unreadSoftware = false
 		return
 	}
@@ -151,7 +153,7 @@ func (c *checker) journey(at string, raw rawMigration, m *Migration) {
 		return
 	}
 	for _, series := range []string{cluster.Bridge, cluster.Series4} {
-		c.sameSoftware(at, *m, series)
+		c.checkSameVersion(at, *m, series)
 	}
 	from := cluster.Series(m.Kafka.Version)
 	start, _ := cluster.ParseVersion(m.Kafka.Version)
@@ -170,9 +172,9 @@ func (c *checker) journey(at string, raw rawMigration, m *Migration) {
 	}
 }
 
-// sameSoftware names the first node that would be left behind. A controller's machine
-// may have come with 3.9.
-func (c *checker) sameSoftware(at string, m Migration, series string) {
+// checkSameVersion reports the first node that would not get the same version as the others. A
+// controller needs no entry for 3.9, because its host may already have it.
+func (c *checker) checkSameVersion(at string, m Migration, series string) {
 	first := slices.IndexFunc(m.Nodes, func(n Node) bool { _, ok := n.SoftwareOf(series); return ok })
 	if first < 0 {
 		return

@@ -13,12 +13,12 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-func TestSoftwareThatLeadsNowhereIsRefused(t *testing.T) {
+func TestSoftware_RejectsInvalidUpgradePaths(t *testing.T) {
 	const (
 		bridge = `{version: 3.9.2, install: [use, "3.9.2", "{id}"], back: [use, "3.7.2"]}`
 		four   = `{version: v4.1.1, install: [use, "4.1.1"], back: [use, "3.9.2"]}`
 	)
-	for _, tt := range []struct{ key, value, says string }{
+	for _, tt := range []struct{ key, value, wantErr string }{
 		{"route", "Express", ""},
 		{"broker_defaults.software", "[" + four + "," + bridge + "]", ""},
 		{"broker_defaults.software", "[" + four + "]", "the upgrade from 3.7.2 must go through 3.9"},
@@ -34,22 +34,22 @@ func TestSoftwareThatLeadsNowhereIsRefused(t *testing.T) {
 		{"broker_defaults.software[1].version", "8.1.0", "such as 8.1.0-ccs"},
 		{"zookeeper.retire.stop", "[halt]", "retire.access: missing"},
 	} {
-		t.Run(tt.key+" "+tt.says, func(t *testing.T) {
+		t.Run(tt.key+" "+tt.wantErr, func(t *testing.T) {
 			raw, err := os.ReadFile("testdata/minimal.good.yaml")
 			var doc any
 			if err = errors.Join(err, yaml.Unmarshal(raw, &doc)); err != nil {
 				t.Fatal(err)
 			}
 			for _, set := range [][2]string{{"kafka.version", "3.7.2"}, {"broker_defaults.software", "[" + bridge + "," + four + "]"}, {"controller_defaults.software", "[" + four + "]"}, {tt.key, tt.value}} {
-				doc = put(doc, "migrations[0]."+set[0], set[1])
+				doc = setPath(doc, "migrations[0]."+set[0], set[1])
 			}
 			if raw, err = yaml.Marshal(doc); err != nil {
 				t.Fatal(err)
 			}
 			f, err := Parse("migrations.yaml", raw)
-			if tt.says != "" {
-				if problems := new(Problems); !errors.As(err, &problems) || len(problems.List) != 1 || !strings.Contains(err.Error(), tt.says) {
-					t.Errorf("%v, want one fault with %q", err, tt.says)
+			if tt.wantErr != "" {
+				if problems := new(Problems); !errors.As(err, &problems) || len(problems.List) != 1 || !strings.Contains(err.Error(), tt.wantErr) {
+					t.Errorf("%v, want one fault with %q", err, tt.wantErr)
 				}
 				return
 			}
@@ -64,7 +64,7 @@ func TestSoftwareThatLeadsNowhereIsRefused(t *testing.T) {
 }
 
 func TestSoftware_StartsFromOldAndConfluentVersions(t *testing.T) {
-	for _, tt := range []struct{ from, bridge, route, says string }{
+	for _, tt := range []struct{ from, bridge, route, wantErr string }{
 		{"2.4.1", "3.9.2", "documented", "<nil>"},
 		{"5.5.12-ccs", "7.9.2-ccs", "documented", "<nil>"},
 		{"7.7.1-ccs", "7.9.2-ccs", "express", "<nil>"},
@@ -76,13 +76,13 @@ func TestSoftware_StartsFromOldAndConfluentVersions(t *testing.T) {
 			t.Fatal(err)
 		}
 		for key, value := range map[string]string{"kafka.version": tt.from, "route": tt.route, "broker_defaults.software": "[{version: " + tt.bridge + ", install: [new], back: [old]}]"} {
-			doc = put(doc, "migrations[0]."+key, value)
+			doc = setPath(doc, "migrations[0]."+key, value)
 		}
 		if raw, err = yaml.Marshal(doc); err != nil {
 			t.Fatal(err)
 		}
 		f, err := Parse("migrations.yaml", raw)
-		if !strings.Contains(fmt.Sprint(err), tt.says) || err == nil && f.Migrations[0].Bridge() != tt.bridge {
+		if !strings.Contains(fmt.Sprint(err), tt.wantErr) || err == nil && f.Migrations[0].Bridge() != tt.bridge {
 			t.Errorf("%+v: %v", tt, err)
 		}
 	}

@@ -38,7 +38,7 @@ func (c *checker) parse(data []byte, raw reflect.Type) *ast.File {
 	if problem.Line == 0 {
 		return tree
 	}
-	isKey := func(key string) bool { return len(parentsOf(folded(key), "", raw)) > 0 }
+	isKey := func(key string) bool { return len(findParents(folded(key), "", raw)) > 0 }
 	if hint, found := yamlhint.Explain(lines, problem.Line, isKey); found {
 		problem = Problem{Line: hint.Line, Column: hint.Column, Message: hint.Message}
 	} else {
@@ -48,8 +48,8 @@ func (c *checker) parse(data []byte, raw reflect.Type) *ast.File {
 	return nil
 }
 
-// parse turns a panic of the YAML library into a problem: it falls over some malformed
-// tags, and a service must not end by the text of a file. No problem has no line.
+// parse parses lines as YAML. The library panics on some malformed tags, so a panic is converted to
+// a problem to keep a bad file from crashing the service. problem.Line is 0 on success.
 func parse(lines []string) (tree *ast.File, problem Problem) {
 	defer func() {
 		if caught := recover(); caught != nil {
@@ -65,15 +65,16 @@ func parse(lines []string) (tree *ast.File, problem Problem) {
 
 var quotedWord = regexp.MustCompile(`(?s) "[^"]{2,}.*`)
 
-// yamlProblem turns the parser's only error into a problem with its place.
+// yamlProblem converts a parser error to a problem with its position.
 func yamlProblem(err error) Problem {
 	p := Problem{Line: 1, Column: 1, Message: "invalid YAML: " + err.Error()}
 	var y yaml.Error
 	if !errors.As(err, &y) {
 		return p
 	}
-	// An unquoted password that begins with * or ! is an alias or a tag to YAML,
-	// which names it, perhaps with quotes of its own; where it stands is said anyway.
+	// YAML treats an unquoted password that starts with * or ! as an alias or tag, and the parser
+	// quotes it. The password may contain quotes too, so drop the rest of the message. The position
+	// identifies the value.
 	p.Message = "invalid YAML: " + quotedWord.ReplaceAllString(y.GetMessage(), "")
 	if t := y.GetToken(); t != nil && t.Position != nil {
 		p.Line, p.Column = t.Position.Line, t.Position.Column

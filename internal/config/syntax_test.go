@@ -11,16 +11,16 @@ import (
 )
 
 const (
-	stopOfBrokers = `        stop: [lab, stop, "{id}"]`
-	zookeeperLine = `    zookeeper: {connect: "127.0.0.1:2181"}`
-	defaultsHead  = "    broker_defaults:\n      access: {kind: local}\n"
+	brokerStopLine = `        stop: [lab, stop, "{id}"]`
+	zookeeperLine  = `    zookeeper: {connect: "127.0.0.1:2181"}`
+	defaultsHead   = "    broker_defaults:\n      access: {kind: local}\n"
 )
 
 func TestParse_ExplainsSyntaxErrors(t *testing.T) {
 	const misplaced = "invalid YAML: value is not allowed in this context; check the indentation and punctuation of this line and the one above"
 	for name, c := range map[string]struct{ old, new, want string }{
-		"one blank too many":              {stopOfBrokers, " " + stopOfBrokers, "11:10: " + misplaced},
-		"one blank too few":               {stopOfBrokers, stopOfBrokers[1:], "11:8: " + misplaced},
+		"one blank too many":              {brokerStopLine, " " + brokerStopLine, "11:10: " + misplaced},
+		"one blank too few":               {brokerStopLine, brokerStopLine[1:], "11:8: " + misplaced},
 		"one blank too few above others":  {defaultsHead, "    broker_defaults:\n     access: {kind: local}\n", "7:7: " + misplaced},
 		"a section that is too deep":      {"    controllers:", "     controllers:", "31:6: " + misplaced},
 		"an entry that is too deep":       {"      - {id: 3002", "       - {id: 3002", "33:8: " + misplaced},
@@ -33,7 +33,7 @@ func TestParse_ExplainsSyntaxErrors(t *testing.T) {
 		"the same in the only key":        {zookeeperLine, "    zookeeper:\n      connect=127.0.0.1:2181", "4:7: migrations[0].zookeeper.connect: separate a key from its value with a colon and a space: write connect: ..."},
 		"no blank after a dash":           {"      - id: 0", "      -id: 0", "28:7: a list item starts with a dash and a space"},
 		"an open list":                    {`bootstrap: ["127.0.0.1:9092"]}`, `bootstrap: ["127.0.0.1:9092"}`, "4:40: this [ is never closed: add a ]"},
-		"an open list at the line's end":  {stopOfBrokers, stopOfBrokers[:len(stopOfBrokers)-1], "11:15: this [ is never closed: add a ]"},
+		"an open list at the line's end":  {brokerStopLine, brokerStopLine[:len(brokerStopLine)-1], "11:15: this [ is never closed: add a ]"},
 		"open braces":                     {"access: {kind: local}", "access: {kind: local", "6:15: this { is never closed: add a }"},
 		"an open quote":                   {`stop: [lab, stop, "{id}"]`, `stop: [lab, stop, "{id}]`, "11:27: unmatched quote"},
 		"a quote at the end alone":        {`stop: [lab, stop, "{id}"]`, `stop: [lab, stop, {id}x"]`, "11:32: unmatched quote"},
@@ -41,21 +41,21 @@ func TestParse_ExplainsSyntaxErrors(t *testing.T) {
 		"a colon in a text":               {approve, "    waivers:\n      - code: MIG283\n        reason: scratch: unused\n", "38:17: put quotes around a value that contains a colon and a space, or move the second key to its own line"},
 		"a text that begins with a sign":  {approve, "    waivers:\n      - code: MIG283\n        reason: @ops knows\n", "38:17: put quotes around a value that starts with this character"},
 		"a text that begins with >":       {approve, "    waivers:\n      - code: MIG283\n        reason: >=3 replicas\n", "38:17: put quotes around a value that starts with this character"},
-		"the same in a list":              {stopOfBrokers, "        stop: [lab, >>stop]", "11:21: put quotes around a value that starts with this character"},
-		"an escape for another program":   {stopOfBrokers, `        stop: [pkill, -f, "kafka\.Kafka"]`, "11:33: a backslash in double quotes starts an escape sequence: use single quotes"},
-		"a comment as in C":               {stopOfBrokers, "// stops\n" + stopOfBrokers, "11:1: a YAML comment starts with #"},
-		"a line of a template":            {stopOfBrokers, "{% if old %}\n" + stopOfBrokers, "11:1: unrendered template line: render the template first, then validate the result"},
-		"both sides of a merge": {stopOfBrokers, "<<<<<<< HEAD\n" + stopOfBrokers + "\n=======\n        stop: [lab, halt]\n>>>>>>> main",
+		"the same in a list":              {brokerStopLine, "        stop: [lab, >>stop]", "11:21: put quotes around a value that starts with this character"},
+		"an escape for another program":   {brokerStopLine, `        stop: [pkill, -f, "kafka\.Kafka"]`, "11:33: a backslash in double quotes starts an escape sequence: use single quotes"},
+		"a comment as in C":               {brokerStopLine, "// stops\n" + brokerStopLine, "11:1: a YAML comment starts with #"},
+		"a line of a template":            {brokerStopLine, "{% if old %}\n" + brokerStopLine, "11:1: unrendered template line: render the template first, then validate the result"},
+		"both sides of a merge": {brokerStopLine, "<<<<<<< HEAD\n" + brokerStopLine + "\n=======\n        stop: [lab, halt]\n>>>>>>> main",
 			"11:1: unresolved merge conflict: keep one side and delete the conflict markers"},
 		"no comma between lines of JSON": {zookeeperLine, "    zookeeper: {\n      \"tls\": {}\n      \"connect\": \"127.0.0.1:2181\"}", "5:7: invalid YAML: ',' or '}' must be specified; check the indentation and punctuation of this line and the one above"},
 	} {
-		t.Run(name, func(t *testing.T) { refused(t, changed(t, c.old, c.new), c.want) })
+		t.Run(name, func(t *testing.T) { assertProblems(t, editMinimal(t, c.old, c.new), c.want) })
 	}
 }
 
-// Text in a wiki, a chat or a word processor looks the same and is not.
+// Text pasted from a wiki, chat or word processor can contain lookalike characters.
 func TestParse_RepairsPastedTextWithAWarning(t *testing.T) {
-	base := changed(t)
+	base := editMinimal(t)
 	clean, err := config.Parse("f", []byte(base))
 	if err != nil {
 		t.Fatal(err)

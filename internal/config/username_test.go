@@ -23,9 +23,11 @@ func TestValidUser_AcceptsRealNamesAndNothingUnsafe(t *testing.T) {
 
 // Two spellings of one name would count as two approvers.
 func TestLoadUsers_RejectsTwoSpellingsOfOneName(t *testing.T) {
-	entry := func(name string) string { return `- {name: "` + name + `", role: approver, hash: "` + aHash + "\"}\n" }
+	entry := func(name string) string {
+		return `- {name: "` + name + `", role: approver, hash: "` + testHash + "\"}\n"
+	}
 	for first, second := range map[string]string{"pr\u00fcfer": "PRU\u0308FER", "o'admin": "o\u2019admin"} {
-		if _, err := users(t, entry(first)+entry(second)); err == nil || !strings.Contains(err.Error(), "is listed twice") {
+		if _, err := loadUsers(t, entry(first)+entry(second)); err == nil || !strings.Contains(err.Error(), "is listed twice") {
 			t.Errorf("%q and %q: %v", first, second, err)
 		}
 	}

@@ -11,30 +11,30 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Role is what a person may do in the service.
+// Role determines a user's permissions in the service.
 type Role string
 
 const (
-	Viewer   Role = "viewer"   // reads
-	Operator Role = "operator" // everything but approvals of finalize and of a way back
+	Viewer   Role = "viewer"   // read-only access
+	Operator Role = "operator" // everything except approving finalize or a revert
 	Approver Role = "approver" // everything
 )
 
-// Roles lists them all, the least first.
+// Roles returns all roles, from least to most privileged.
 func Roles() []Role { return []Role{Viewer, Operator, Approver} }
 
-// User is a person who has a token of their own for the service.
+// User is an account with an individual token for the service.
 type User struct {
 	Name string
 	Role Role
-	Hash string // of the token, by bcrypt
+	Hash string // bcrypt hash of the token
 }
 
-// Service is what migrations.yaml says about the service itself.
+// Service is the service section of migrations.yaml.
 type Service struct {
-	Users string // path of the file that lists who may do what; empty: nobody has a token of their own
-	URL   string // under which people reach the page
-	Login *Login // nil: nobody logs in there
+	Users string // path of the users file; empty: no individual tokens
+	URL   string // external URL of the dashboard
+	Login *Login // nil: OpenID Connect login is disabled
 
 	// TrustedProxies may report the client's address in X-Forwarded-For.
 	TrustedProxies []netip.Prefix
@@ -42,13 +42,13 @@ type Service struct {
 	MaxRolling int
 }
 
-// IdentifiesUsers says whether two of them can be told apart.
+// IdentifiesUsers reports whether the service can distinguish individual users.
 func (s Service) IdentifiesUsers() bool { return s.Users != "" || s.Login != nil }
 
 type rawService struct {
-	Users text          `yaml:"users"`
-	URL   text          `yaml:"url"`
-	Login *rawLoginPage `yaml:"login"`
+	Users text               `yaml:"users"`
+	URL   text               `yaml:"url"`
+	Login *rawDashboardLogin `yaml:"login"`
 
 	TrustedProxies texts `yaml:"trusted_proxies"`
 	MaxRolling     text  `yaml:"max_rolling"`
@@ -66,20 +66,20 @@ var (
 	hashPattern = regexp.MustCompile(`^\$2[aby]\$(0[4-9]|1[0-4])\$[./A-Za-z0-9]{53}$`)
 )
 
-// reserved are names that the journal gives to what happens without a person.
-var reserved = []string{"migrator", "configuration", "rehearsal", "MIGRATOR_TOKEN"}
+// reservedUserNames are the journal's actor names for actions without an individual user.
+var reservedUserNames = []string{"migrator", "configuration", "rehearsal", "MIGRATOR_TOKEN"}
 
 // UserNameRule describes a valid user name for error messages.
 const UserNameRule = "use up to 120 bytes of letters, digits, single spaces and . _ @ + - ' #, starting with a letter or digit; the service's own names are reserved"
 
 const maxUserName = 120
 
-// ValidUser says whether a person may be called so.
+// ValidUser reports whether name is a valid user name.
 func ValidUser(name string) bool {
 	invisible := func(r rune) bool {
 		return unicode.In(r, unicode.Other_Default_Ignorable_Code_Point, unicode.Variation_Selector)
 	}
-	return len(name) <= maxUserName && userPattern.MatchString(name) && !strings.ContainsFunc(name, invisible) && !slices.Contains(reserved, name)
+	return len(name) <= maxUserName && userPattern.MatchString(name) && !strings.ContainsFunc(name, invisible) && !slices.Contains(reservedUserNames, name)
 }
 
 // NormalizeUser gives a name one spelling, so that a user does not count as two
@@ -106,8 +106,8 @@ func (c *checker) service(at string, raw rawService) Service {
 	return s
 }
 
-// LoadUsers reads the file that `service.users` names. Faults of the file come
-// as *Problems, which never quote a hash.
+// LoadUsers reads the `service.users` file. It returns validation errors as *Problems, which never
+// include a hash.
 func LoadUsers(path string) ([]User, error) {
 	data, err := readBounded(path)
 	if err != nil {
@@ -131,7 +131,7 @@ func LoadUsers(path string) ([]User, error) {
 			c.add(at+".name", "%s is listed twice", u.Name)
 		}
 		if _, ok := c.required(at+".role", r.Role, "viewer, operator or approver"); ok {
-			u.Role = c.role(at+".role", r.Role)
+			u.Role = c.parseRole(at+".role", r.Role)
 		}
 		u.Hash, _ = c.required(at+".hash", r.Hash, "the hash of the user's token, from `migrator service token`")
 		if u.Hash != "" && !hashPattern.MatchString(u.Hash) {
@@ -142,8 +142,8 @@ func LoadUsers(path string) ([]User, error) {
 	return out, c.verdict(path)
 }
 
-// role is empty where no known one stands.
-func (c *checker) role(at string, t text) Role {
+// parseRole returns the role in t, or "" if it is missing or invalid.
+func (c *checker) parseRole(at string, t text) Role {
 	var words []string
 	for _, r := range Roles() {
 		words = append(words, string(r))
@@ -153,8 +153,8 @@ func (c *checker) role(at string, t text) Role {
 	return Role(v)
 }
 
-// ByWhom adds the names of those who may approve. An error names a migration that
-// waits for more of them than there are.
+// ByWhom returns f with the approvers' names added to each migration. It fails if a migration
+// requires two approvals and there are too few approvers.
 func (f File) ByWhom(users []User) (File, error) {
 	var names []string
 	for _, u := range users {
@@ -166,7 +166,7 @@ func (f File) ByWhom(users []User) (File, error) {
 	for i := range f.Migrations {
 		m := &f.Migrations[i]
 		if f.Service.Login != nil {
-			continue // the provider knows who else there is
+			continue // the identity provider may have more approvers
 		}
 		m.Approvers = names
 		if m.Approvals > len(names) && m.Approvals > 1 {

@@ -7,7 +7,7 @@ import (
 )
 
 // waves rejects an `after` that could never be satisfied.
-func waves(all []described) {
+func waves(all []locatedMigration) {
 	after := map[string][]string{}
 	for _, d := range all {
 		if !d.QuorumOnly {

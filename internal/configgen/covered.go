@@ -2,11 +2,10 @@ package configgen
 
 import "strings"
 
-// Covered is a file for Kafka's own eyes: the same settings, with a word in the
-// place of each secret, so that neither a command's input nor what Kafka says of
-// it can hold one. Kafka takes any text for a password while it reads a file.
-// Config providers are left out: they would fetch what nobody needs here. So ok is
-// false where other settings than secrets stand elsewhere, as in ${env:PORT}.
+// Covered returns a copy of file for validation by Kafka, with each secret replaced by a dummy
+// value so that it cannot leak through the command's input or output. Kafka accepts any password
+// while it parses a file. Config providers are removed, because they would fetch secrets
+// needlessly. ok is therefore false if a non-secret config uses a provider, as in ${env:PORT}.
 func Covered(file []byte) (text []byte, ok bool) {
 	before, err := Parse(file)
 	if err != nil {

@@ -2,7 +2,7 @@ package configgen
 
 import "testing"
 
-func TestKafkaIsShownNoSecret(t *testing.T) {
+func TestCovered_MasksSecrets(t *testing.T) {
 	const file = `# password=old
 broker.id=1
 broker.id=2
@@ -25,9 +25,9 @@ listeners=A://:9092,B://:9093
 	if got, ok := Covered([]byte(file)); !ok || string(got) != want {
 		t.Errorf("%v, %s", ok, got)
 	}
-	for _, odd := range []string{"port=${env:PORT}\n", "a=\\u00\n"} {
-		if got, ok := Covered([]byte(odd)); ok {
-			t.Errorf("%q can be asked about as %s", odd, got)
+	for _, unsupported := range []string{"port=${env:PORT}\n", "a=\\u00\n"} {
+		if got, ok := Covered([]byte(unsupported)); ok {
+			t.Errorf("%q can be asked about as %s", unsupported, got)
 		}
 	}
 }

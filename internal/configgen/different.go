@@ -10,63 +10,62 @@ import (
 	"migrator/internal/kafka/configdef"
 )
 
-// Difference is a broker's setting that counts otherwise from one of the
-// migration's restarts on. Preflight and the notes of a plan's files say it in
-// the same words.
+// Difference describes a broker config whose behavior changes at one of the migration's restarts.
+// Preflight findings and the notes on a plan's files share its text.
 type Difference struct {
 	Keys   []string
-	Says   string // what is so then
-	Do     string // KEY and VALUE stand for the setting's own
-	Source string // a class of Kafka's, or a KIP
-	// Mode is that of the file with whose restart it begins.
+	Says   string // the behavior after the change
+	Do     string // the remedy; KEY and VALUE are replaced with the config's key and value
+	Source string // a Kafka class or a KIP
+	// Mode is the broker mode in which the change takes effect.
 	Mode cluster.Mode
-	// Lost: something that works now stops, which is more than a remark.
+	// Lost means that working functionality stops, so the difference is more than informational.
 	Lost bool
-	// Answers are controllers' settings by which somebody has decided it already.
+	// Answers lists controller configs that, if set, show that the operator has already addressed
+	// the difference.
 	Answers []string
-	// Dynamic: it is so only of a value that Kafka keeps beside the file.
+	// Dynamic means that the difference applies only to a dynamic config.
 	Dynamic bool
 
-	when func(doc *Document, value string) bool // nil: of any value but the default
-	from func(Dynamic) bool                     // nil: wherever a dynamic value is from
+	when func(doc *Document, value string) bool // nil: applies to any non-default value
+	from func(Dynamic) bool                     // nil: applies to a dynamic config from any znode
 }
 
-// Different is a difference that a broker's settings have.
+// Different is a Difference that applies to a specific broker.
 type Different struct {
 	Difference
-	Key string // as it is written; one of Keys
-	Now string // the setting, as it may be shown
+	Key string // the entry of Keys that matched
+	Now string // the current key and value, redacted for display
 }
 
-// Text is one line for a person, with what to do.
+// Text returns a one-line description that includes the remedy.
 func (d Different) Text() string {
 	return d.Now + ": " + d.Says + ". " + d.Remedy()
 }
 
-// Remedy is what to do, as a sentence without its full stop.
+// Remedy returns the recommended action as a sentence without the final period.
 func (d Different) Remedy() string { return strings.ToUpper(d.Do[:1]) + d.Do[1:] }
 
-// DifferencesOf lists what counts otherwise of a broker's file and of the dynamic
-// settings in force for it. given are the keys that migrations.yaml sets on every
-// controller.
-func DifferencesOf(doc *Document, dynamic []Dynamic, given []string) []Different {
+// DifferencesOf returns the differences that apply to a broker's file and its effective dynamic
+// configs. controllerKeys are the keys that migrations.yaml sets on every controller.
+func DifferencesOf(doc *Document, dynamic []Dynamic, controllerKeys []string) []Different {
 	var out []Different
 	for _, row := range Differences() {
-		if slices.ContainsFunc(row.Answers, func(key string) bool { return slices.Contains(given, key) }) {
+		if slices.ContainsFunc(row.Answers, func(key string) bool { return slices.Contains(controllerKeys, key) }) {
 			continue
 		}
 		for _, key := range row.Keys {
-			if value, from, ok := row.differs(doc, dynamic, key); ok {
-				out = append(out, row.of(key, value, from))
+			if value, from, ok := row.matchKey(doc, dynamic, key); ok {
+				out = append(out, row.withValue(key, value, from))
 			}
 		}
 	}
 	return out
 }
 
-// differs answers the value of a key that a row speaks of, and where a dynamic
-// one is from.
-func (r Difference) differs(doc *Document, dynamic []Dynamic, key string) (value, from string, ok bool) {
+// matchKey reports whether r applies to key. It also returns the value and, for a dynamic config,
+// its znode.
+func (r Difference) matchKey(doc *Document, dynamic []Dynamic, key string) (value, from string, ok bool) {
 	if !r.Dynamic {
 		value, ok = doc.Value(key)
 		s, _ := configdef.Find(configdef.Broker, key)
@@ -76,24 +75,24 @@ func (r Difference) differs(doc *Document, dynamic []Dynamic, key string) (value
 	if i < 0 {
 		return "", "", false
 	}
-	d, without := dynamic[i], InEffect(doc.Value, key)
+	d, fallback := dynamic[i], InEffect(doc.Value, key)
 	if d.Below != nil && r.from != nil {
-		without = *d.Below
+		fallback = *d.Below
 	}
-	return d.Value, d.From, !Alike(d.Value, without) && (r.from == nil || r.from(d))
+	return d.Value, d.From, !Alike(d.Value, fallback) && (r.from == nil || r.from(d))
 }
 
-func (r Difference) of(key, value, from string) Different {
+func (r Difference) withValue(key, value, from string) Different {
 	shown := strconv.Quote(bounded(Redact(key, strings.TrimSpace(value))))
 	r.Do = strings.NewReplacer("KEY", key, "VALUE", shown).Replace(r.Do)
-	now := key + "=" + shown
+	current := key + "=" + shown
 	if from != "" {
-		now += " from " + from
+		current += " from " + from
 	}
-	return Different{Difference: r, Key: key, Now: now}
+	return Different{Difference: r, Key: key, Now: current}
 }
 
-// differenceNotes are those that begin with the restart which takes this file.
+// differenceNotes describes the differences that take effect when the broker restarts in mode.
 func differenceNotes(mode cluster.Mode, in input) []string {
 	if in.node.Role != cluster.Broker {
 		return nil
@@ -107,22 +106,22 @@ func differenceNotes(mode cluster.Mode, in input) []string {
 	return out
 }
 
-// above is a whole number that is greater; a placeholder is none.
-func above(limit int64) func(*Document, string) bool {
+// greaterThan returns a predicate that matches integers above limit. Placeholders do not match.
+func greaterThan(limit int64) func(*Document, string) bool {
 	return func(_ *Document, value string) bool {
 		n, err := strconv.ParseInt(strings.TrimSpace(value), 10, 64)
 		return err == nil && n > limit
 	}
 }
 
-// isForeignKey is a class that somebody else made.
-func isForeignKey(_ *Document, value string) bool {
+// hasThirdPartyClass reports whether value lists a class outside of Apache Kafka.
+func hasThirdPartyClass(_ *Document, value string) bool {
 	return slices.ContainsFunc(list(value), func(class string) bool { return !strings.HasPrefix(class, "org.apache.kafka.") })
 }
 
-func ofOneBroker(d Dynamic) bool { return d.From != dynamicRoot+allBrokers }
+func isPerBroker(d Dynamic) bool { return d.From != dynamicRoot+allBrokers }
 
-// toControllers is what to write where controllers need a setting.
-func toControllers(key, value string) string {
+// controllerRemedy returns the instruction for adding a config to the controllers.
+func controllerRemedy(key, value string) string {
 	return fmt.Sprintf("add {key: %s, value: %s} to controller_defaults.settings in migrations.yaml", key, value)
 }

@@ -11,25 +11,24 @@ import (
 	"migrator/internal/kafka/configdef"
 )
 
-// Dynamic is a setting that Kafka keeps beside the files, in force for a broker.
-// A broker in ZooKeeper mode has it before it opens a listener or starts a
-// thread. A KRaft broker starts from its file alone, then takes all of them as
-// one change, and where it refuses one it drops every one.
+// Dynamic is an effective dynamic config of a broker. A ZooKeeper-mode broker loads it before it
+// opens listeners or starts threads. A KRaft broker starts with only its file, and then applies all
+// dynamic configs as one update. If it rejects one, it discards them all.
 type Dynamic struct {
 	Key    string
-	Value  string // empty where Secret
+	Value  string // empty if Secret is set
 	Secret bool
 	From   string  // the znode
-	Below  *string // what the default of all brokers says, where the broker's own wins
+	Below  *string // the cluster-wide default that this per-broker value overrides, if any
 }
 
-// ReasonDynamic explains a line that says what was in force already.
+// ReasonDynamic is the reason given for a line that copies an effective dynamic config into the
+// file.
 const ReasonDynamic = "this is the effective dynamic config; a KRaft broker starts with only its file"
 
 const dynamicRoot, allBrokers = "/config/brokers/", "<default>"
 
-// Told is a dynamic setting's value as it may leave its reader: nil where it
-// may be secret.
+// Told returns the value of a dynamic config if it is safe to expose, or nil if it may be a secret.
 func Told(key, value string) *string {
 	if Redact(key, value) != value {
 		return nil
@@ -37,17 +36,17 @@ func Told(key, value string) *string {
 	return &value
 }
 
-// EffectiveDynamic answers which dynamic settings count for a broker, by key: its own
-// above the default of all, without what Kafka passes over (DynamicBrokerConfig
-// of 3.9). all has the children of /config/brokers, a secret's value being nil.
+// EffectiveDynamic returns a broker's effective dynamic configs, sorted by key. Per-broker values
+// override cluster-wide defaults, and configs that Kafka ignores are omitted (DynamicBrokerConfig
+// in 3.9). all contains the children of /config/brokers, with nil for secret values.
 func EffectiveDynamic(id int32, all map[string]map[string]*string) []Dynamic {
 	found := map[string]Dynamic{}
-	for _, of := range []string{allBrokers, strconv.Itoa(int(id))} {
-		for key, value := range all[of] {
-			if ignoredDynamic(key, value, of == allBrokers) {
+	for _, entity := range []string{allBrokers, strconv.Itoa(int(id))} {
+		for key, value := range all[entity] {
+			if isIgnoredDynamic(key, value, entity == allBrokers) {
 				continue
 			}
-			d := Dynamic{Key: key, Secret: value == nil, From: dynamicRoot + of}
+			d := Dynamic{Key: key, Secret: value == nil, From: dynamicRoot + entity}
 			if value != nil {
 				d.Value = *value
 			}
@@ -64,7 +63,7 @@ func EffectiveDynamic(id int32, all map[string]map[string]*string) []Dynamic {
 	return out
 }
 
-// Said is one text for a list, equal for equal lists.
+// Said serializes dynamic configs for comparison. Equal lists produce equal strings.
 func Said(all []Dynamic) string {
 	var b strings.Builder
 	for _, d := range all {
@@ -77,30 +76,30 @@ func Said(all []Dynamic) string {
 	return b.String()
 }
 
-// ignoredDynamic: brokers ignore what cannot be dynamic, what cannot be read, key
-// stores without a listener's name, and in the default what is each broker's own.
-// Bandwidth limits of replication have no place in a file.
-func ignoredDynamic(key string, value *string, byDefault bool) bool {
+// isIgnoredDynamic reports whether to skip a dynamic config. Brokers ignore read-only configs,
+// invalid values, store configs without a listener prefix, and per-broker configs in the
+// cluster-wide default. Replication throttles are skipped because they do not belong in a file.
+func isIgnoredDynamic(key string, value *string, clusterWide bool) bool {
 	s, known := configdef.Find(configdef.Broker, key)
-	base, ofListener := listenerKey(key)
+	base, prefixed := cutListenerPrefix(key)
 	switch {
 	case strings.HasSuffix(key, ".replication.throttled.rate") || key == "replica.alter.log.dirs.io.max.bytes.per.second":
 		return true
-	case known && !ofListener && !s.Dynamic, !ofListener && storeKey(key):
+	case known && !prefixed && !s.Dynamic, !prefixed && isStoreKey(key):
 		return true
 	case known && value != nil && !strings.Contains(*value, "${") && s.Validate(*value) != "":
 		return true
-	case !byDefault:
+	case !clusterWide:
 		return false
-	case ofListener:
-		return !ofEachListener(base)
+	case prefixed:
+		return !isListenerLimit(base)
 	}
 	return strings.HasPrefix(key, "ssl.") || strings.HasPrefix(key, "sasl.") ||
 		slices.Contains([]string{"listeners", "advertised.listeners", "listener.security.protocol.map", "principal.builder.class"}, key)
 }
 
-// listenerKey takes listener.name.NAME. off a key.
-func listenerKey(key string) (base string, ofListener bool) {
+// cutListenerPrefix removes the prefix listener.name.NAME. from key.
+func cutListenerPrefix(key string) (base string, prefixed bool) {
 	rest, ok := strings.CutPrefix(key, "listener.name.")
 	_, base, cut := strings.Cut(rest, ".")
 	if !ok || !cut {
@@ -109,66 +108,68 @@ func listenerKey(key string) (base string, ofListener bool) {
 	return base, true
 }
 
-// ofEachListener are what a listener has of its own and can be changed while it is open.
-func ofEachListener(base string) bool {
+// isListenerLimit reports whether base is a per-listener limit that can change while the listener
+// is open.
+func isListenerLimit(base string) bool {
 	return base == "num.network.threads" || base == "max.connections" || base == "max.connection.creation.rate"
 }
 
-// storeKey is one of those that say where keys and trusted certificates are
-// (SslConfigs.RECONFIGURABLE_CONFIGS), without a listener's name.
-func storeKey(base string) bool {
+// isStoreKey reports whether base, a key without a listener prefix, configures a keystore or
+// truststore (SslConfigs.RECONFIGURABLE_CONFIGS).
+func isStoreKey(base string) bool {
 	return strings.HasPrefix(base, "ssl.keystore.") || strings.HasPrefix(base, "ssl.truststore.") || base == "ssl.key.password"
 }
 
-// applyDynamic writes what is in force and differs, after all else: no other
-// source of a setting wins over a dynamic one.
+// applyDynamic writes the effective dynamic configs that differ from the file. It runs last,
+// because dynamic configs take precedence over all other sources.
 func (r *renderer) applyDynamic(mode cluster.Mode) error {
 	if r.in.node.Role != cluster.Broker || mode == cluster.ZK {
 		return nil
 	}
 	dynamic := r.in.settings.Dynamic
-	if err := r.obstacle(); err != nil {
+	if err := r.checkObstacles(); err != nil {
 		return err
 	}
 	if mode != cluster.KRaft {
-		return nil // a broker of ZooKeeper reads them before its file counts
+		return nil // a ZooKeeper-mode broker loads dynamic configs before it uses the file's values
 	}
 	for _, d := range Differing(r.in.doc, dynamic) {
 		if err := r.set(row{key: d.Key, value: text(d.Value), reason: ReasonDynamic, source: d.From}); err != nil {
 			return err
 		}
 	}
-	// The finished file must do as well: a running plan is judged by it.
-	return r.obstacle()
+	// Check the final file too, because a running plan is validated against it.
+	return r.checkObstacles()
 }
 
-func (r *renderer) obstacle() error {
+func (r *renderer) checkObstacles() error {
 	if found := Obstacles(r.in.doc, r.in.settings.Dynamic, r.in.settings.Quorum); len(found) > 0 {
 		return fmt.Errorf("%s %s. %s", found[0].Key, found[0].Why, found[0].Fix)
 	}
 	return nil
 }
 
-// Differing are the settings in force that a file does not bring about by itself
-// and that can be written into it.
+// Differing returns the effective dynamic configs that differ from the file and can be written to
+// it.
 func Differing(doc *Document, dynamic []Dynamic) []Dynamic {
 	return slices.DeleteFunc(slices.Clone(dynamic), func(d Dynamic) bool {
 		return d.Secret || hasSecretSibling(d, dynamic) || fileMatchesDynamic(doc, d)
 	})
 }
 
-// hasSecretSibling: a store's place is of no use without its password, which is not
-// known here. The broker opens its listener with the file's store, then takes
-// the dynamic one.
+// hasSecretSibling reports whether d belongs to a store that has a dynamic secret. The store's
+// location is useless without its password, which is unknown here. The broker opens its listener
+// with the store from the file, and then switches to the dynamic one.
 func hasSecretSibling(d Dynamic, all []Dynamic) bool {
-	store := storeOf(d.Key)
-	return store != "" && slices.ContainsFunc(all, func(o Dynamic) bool { return o.Secret && storeOf(o.Key) == store })
+	store := storeName(d.Key)
+	return store != "" && slices.ContainsFunc(all, func(o Dynamic) bool { return o.Secret && storeName(o.Key) == store })
 }
 
-// storeOf names the store that a listener's key belongs to; "" for any other key.
-func storeOf(key string) string {
-	base, ofListener := listenerKey(key)
-	if !ofListener || !storeKey(base) {
+// storeName identifies the store that a listener-prefixed key belongs to. It returns "" for other
+// keys.
+func storeName(key string) string {
+	base, prefixed := cutListenerPrefix(key)
+	if !prefixed || !isStoreKey(base) {
 		return ""
 	}
 	kind := "keystore"
@@ -178,11 +179,11 @@ func storeOf(key string) string {
 	return strings.TrimSuffix(key, base) + kind
 }
 
-// fileMatchesDynamic: the file alone brings the same into force. A listener's own key must
-// stand there itself: Kafka compares those by their text.
+// fileMatchesDynamic reports whether the file alone yields the same effective value as d. A
+// listener-prefixed key must be set explicitly, because Kafka compares those keys literally.
 func fileMatchesDynamic(doc *Document, d Dynamic) bool {
 	value, written := doc.Value(d.Key)
-	if _, ofListener := listenerKey(d.Key); ofListener && !written {
+	if _, prefixed := cutListenerPrefix(d.Key); prefixed && !written {
 		return false
 	}
 	if !written {
@@ -191,23 +192,23 @@ func fileMatchesDynamic(doc *Document, d Dynamic) bool {
 	return Alike(value, d.Value)
 }
 
-// InEffect is what counts for a key, of a file alone or of what a broker tells:
-// its own value, that of a listener's base key, one given in another unit, or
-// Kafka's default.
-func InEffect(given func(key string) (string, bool), key string) string {
-	if value, ok := given(key); ok {
+// InEffect returns the effective value of key, where lookup reads a file or the configs that a
+// broker reports. It tries the key itself, the key without its listener prefix, the equivalent keys
+// in other units, and then Kafka's default.
+func InEffect(lookup func(key string) (string, bool), key string) string {
+	if value, ok := lookup(key); ok {
 		return value
 	}
-	if base, ofListener := listenerKey(key); ofListener {
-		return InEffect(given, base)
+	if base, prefixed := cutListenerPrefix(key); prefixed {
+		return InEffect(lookup, base)
 	}
-	for _, other := range inOtherUnits(key) {
-		value, ok := given(other.key)
+	for _, other := range fallbackUnits(key) {
+		value, ok := lookup(other.key)
 		if s, known := configdef.Find(configdef.Broker, other.key); !ok && known {
 			value = s.Default
 		}
 		if n, err := strconv.ParseInt(strings.TrimSpace(value), 10, 64); err == nil {
-			return strconv.FormatInt(max(n, -1)*factorOf(n, other.ms), 10)
+			return strconv.FormatInt(max(n, -1)*unitFactor(n, other.ms), 10)
 		} else if value != "" {
 			return value
 		}
@@ -216,8 +217,9 @@ func InEffect(given func(key string) (string, bool), key string) string {
 	return s.Default
 }
 
-// factorOf: a time below zero means without end, in any unit.
-func factorOf(n, ms int64) int64 {
+// unitFactor returns the factor that converts n to milliseconds. A negative duration means
+// unlimited in any unit, so it is not scaled.
+func unitFactor(n, ms int64) int64 {
 	if n < 0 {
 		return 1
 	}
@@ -229,9 +231,9 @@ type unit struct {
 	ms  int64
 }
 
-// inOtherUnits are the keys that count where one in milliseconds is absent, in
-// Kafka's order.
-func inOtherUnits(key string) []unit {
+// fallbackUnits returns the keys that Kafka uses if a millisecond key is unset, in order of
+// precedence.
+func fallbackUnits(key string) []unit {
 	const minute = 60_000
 	return map[string][]unit{
 		"log.retention.ms":      {{"log.retention.minutes", minute}, {"log.retention.hours", 60 * minute}},
@@ -241,15 +243,15 @@ func inOtherUnits(key string) []unit {
 	}[key]
 }
 
-// dynamicNotes name secrets that a file and its broker's dynamic settings both
-// have: nobody here can tell whether they are the same.
+// dynamicNotes reports secrets that are set both in the file and as a dynamic config, because the
+// two values cannot be compared here.
 func dynamicNotes(mode cluster.Mode, in input) []string {
 	if in.node.Role != cluster.Broker || mode != cluster.KRaft {
 		return nil
 	}
 	var out []string
 	for _, d := range in.settings.Dynamic {
-		if base, _ := listenerKey(d.Key); d.Secret && (has(in, d.Key) || has(in, base)) {
+		if base, _ := cutListenerPrefix(d.Key); d.Secret && (has(in, d.Key) || has(in, base)) {
 			out = append(out, fmt.Sprintf("%s is also set in %s, as a secret that cannot be compared. The broker starts with the value from the file, and if Kafka rejects the change to the other value, it discards all dynamic configs. Make both values the same", bounded(d.Key), d.From))
 		}
 	}

@@ -11,21 +11,21 @@ import (
 	"migrator/internal/kafka/configdef"
 )
 
-// znodes reads lines of "child key=value" into what the reader answers.
-func znodes(lines ...string) map[string]map[string]*string {
+// parseZnodes converts "child key=value" lines to the form that the ZooKeeper reader returns.
+func parseZnodes(lines ...string) map[string]map[string]*string {
 	out := map[string]map[string]*string{}
 	for _, line := range lines {
-		of, setting, _ := strings.Cut(line, " ")
+		entity, setting, _ := strings.Cut(line, " ")
 		key, value, _ := strings.Cut(setting, "=")
-		if out[of] == nil {
-			out[of] = map[string]*string{}
+		if out[entity] == nil {
+			out[entity] = map[string]*string{}
 		}
-		out[of][key] = Told(key, value)
+		out[entity][key] = Told(key, value)
 	}
 	return out
 }
 
-func TestOnlyPasswordsAmongDynamicSettingsAreSecret(t *testing.T) {
+func TestDynamic_OnlyPasswordsAreSecret(t *testing.T) {
 	for line := range strings.Lines(configdef.Table()) {
 		f := strings.Split(line, "\t")
 		if f[0] != "broker" || f[6] == "" {
@@ -37,9 +37,9 @@ func TestOnlyPasswordsAmongDynamicSettingsAreSecret(t *testing.T) {
 	}
 }
 
-// What a broker has dynamically, and what its KRaft file gets for it beside a
-// file with these lines.
-func TestAKRaftBrokersFileSaysWhatIsInForce(t *testing.T) {
+// Each case lists the dynamic configs, extra lines in the original file, and the lines that the
+// KRaft file must gain.
+func TestRender_CopiesDynamicConfigsToKRaftFile(t *testing.T) {
 	tests := []struct {
 		name string
 		in   []string
@@ -72,7 +72,7 @@ func TestAKRaftBrokersFileSaysWhatIsInForce(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s.Dynamic = EffectiveDynamic(1, znodes(tt.in...))
+			s.Dynamic = EffectiveDynamic(1, parseZnodes(tt.in...))
 			with, err := Render(node, cluster.KRaft, []byte(plainFile+tt.file), s, nil)
 			if err != nil {
 				t.Fatal(err)
@@ -94,23 +94,23 @@ func TestAKRaftBrokersFileSaysWhatIsInForce(t *testing.T) {
 	}
 }
 
-// A setting of migrations.yaml was not in force while a dynamic one won over it.
-func TestADynamicSettingWinsOverMigrationsYAML(t *testing.T) {
+// A value from migrations.yaml is not effective while a dynamic config overrides it.
+func TestRender_DynamicConfigOverridesMigrationsYAML(t *testing.T) {
 	s := healthy()
-	s.Dynamic = EffectiveDynamic(1, znodes("<default> log.retention.ms=-1"))
+	s.Dynamic = EffectiveDynamic(1, parseZnodes("<default> log.retention.ms=-1"))
 	out, err := Render(cluster.Node{ID: 1, Role: cluster.Broker}, cluster.KRaft, []byte("broker.id=1\nzookeeper.connect=zk:2181\n"), s, []Setting{{"log.retention.ms", "5"}})
 	if err != nil || !strings.Contains(string(out.File), "log.retention.ms=-1\n") {
 		t.Errorf("%v\n%s", err, out.File)
 	}
 }
 
-func TestWhatNoFileCanMendIsRefused(t *testing.T) {
+func TestRender_RejectsDynamicObstacles(t *testing.T) {
 	const own, secure = "PLAINTEXT:PLAINTEXT,SECURE:SSL", "listeners=PLAINTEXT://:9092,SECURE://:9093\nlistener.security.protocol.map=PLAINTEXT:PLAINTEXT,SECURE:SSL\nlistener.name.secure.ssl.keystore.location=/k\n"
 	const login = "listeners=PLAINTEXT://:9092\nlistener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT\n"
 	tests := []struct {
 		name, file string
 		in         []string
-		want       []string // in the error; none: it is rendered
+		want       []string // substrings of the error; nil if rendering succeeds
 	}{
 		{"a password that the file lacks", secure, []string{"1 listener.name.secure.ssl.keystore.password=hunter2"}, []string{"listener.name.secure.ssl.keystore.password", "/config/brokers/1", "Add it to the broker's properties file"}},
 		{"a password that the file has", secure + "listener.name.secure.ssl.keystore.password=x\n", []string{"1 listener.name.secure.ssl.keystore.password=hunter2"}, nil},
@@ -128,7 +128,7 @@ func TestWhatNoFileCanMendIsRefused(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			s := healthy()
-			s.Dynamic = EffectiveDynamic(1, znodes(tt.in...))
+			s.Dynamic = EffectiveDynamic(1, parseZnodes(tt.in...))
 			for _, mode := range []cluster.Mode{cluster.ZKMigrating, cluster.KRaft} {
 				out, err := Render(cluster.Node{ID: 1, Role: cluster.Broker}, mode, []byte("broker.id=1\nzookeeper.connect=zk:2181\n"+tt.file), s, nil)
 				if tt.want == nil {
@@ -145,10 +145,10 @@ func TestWhatNoFileCanMendIsRefused(t *testing.T) {
 	}
 }
 
-func TestAFileThatLosesWhatIsInForceIsKnown(t *testing.T) {
+func TestLosses_DetectsHarmfulDifferences(t *testing.T) {
 	tests := []struct {
 		name, file, in string
-		want           string // in the only loss; empty: none
+		want           string // substring of the only loss; empty if there is none
 	}{
 		{"endless retention", "log.retention.hours=168\n", "log.retention.ms=-1", "records could be deleted"},
 		{"longer retention", "", "log.retention.ms=9999999999", "records could be deleted"},
@@ -166,7 +166,7 @@ func TestAFileThatLosesWhatIsInForceIsKnown(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got, err := Losses([]byte(tt.file), EffectiveDynamic(1, znodes("1 "+tt.in)))
+			got, err := Losses([]byte(tt.file), EffectiveDynamic(1, parseZnodes("1 "+tt.in)))
 			if err != nil || len(got) > 1 || (len(got) == 1) != (tt.want != "") || len(got) == 1 && !strings.Contains(got[0], tt.want) {
 				t.Errorf("%q, %v, want one with %q", got, err, tt.want)
 			}

@@ -6,52 +6,51 @@ import (
 	"migrator/internal/kafka/configdef"
 )
 
-// Counted is the key by which a setting counts: Kafka folds a time in other units
-// into the one in milliseconds.
+// Counted returns the canonical key of a config. Kafka converts a duration in another unit to the
+// equivalent millisecond key.
 func Counted(key string) string {
-	if ms, folded := foldedInto[key]; folded {
+	if ms, ok := millisecondKeys[key]; ok {
 		return ms
 	}
 	return key
 }
 
-var foldedInto = func() map[string]string {
+var millisecondKeys = func() map[string]string {
 	out := map[string]string{}
 	for _, ms := range []string{"log.retention.ms", "log.roll.ms", "log.roll.jitter.ms"} {
-		for _, u := range inOtherUnits(ms) {
+		for _, u := range fallbackUnits(ms) {
 			out[u.key] = ms
 		}
 	}
 	return out
 }()
 
-// Standard says that a value is Kafka's own default; known is false for a key
-// that Kafka does not have, such as a vendor's.
+// Standard reports whether value is Kafka's default for key. known is false if Kafka does not
+// define the key, as with a vendor's config.
 func Standard(key, value string) (standard, known bool) {
 	s, known := configdef.Find(configdef.Broker, key)
 	return known && (value == s.Default || Alike(value, s.Default)), known
 }
 
-// Changeable says that a setting can be changed while its broker runs.
+// Changeable reports whether a config can be updated while the broker is running.
 func Changeable(key string) bool {
 	s, known := configdef.Find(configdef.Broker, key)
 	return known && s.Dynamic
 }
 
-// Rewritten are the settings that count otherwise by the second file than by the
-// first, sorted.
+// Rewritten returns the sorted keys whose effective values differ between two files.
 func Rewritten(before, after []byte) ([]string, error) {
-	was, err := Parse(before)
+	oldDoc, err := Parse(before)
 	if err != nil {
 		return nil, err
 	}
-	is, err := Parse(after)
+	newDoc, err := Parse(after)
 	if err != nil {
 		return nil, err
 	}
 	var out []string
-	for _, written := range slices.Concat(was.Keys(), is.Keys()) {
-		if key := Counted(written); !Alike(InEffect(was.Value, key), InEffect(is.Value, key)) {
+	for _, written := range slices.Concat(oldDoc.Keys(), newDoc.Keys()) {
+		if key := Counted(written); !Alike(InEffect(oldDoc.Value, key), InEffect(newDoc.Value, key)) {
 			out = append(out, key)
 		}
 	}

@@ -10,19 +10,20 @@ import (
 
 const jaasKey = "sasl.jaas.config"
 
-// LoginOption is an option of a JAAS entry such as username, or "" when it says
-// none. The value may be a secret.
+// LoginOption returns an option of a JAAS entry, such as username, or "" if it is unset. The value
+// may be a secret.
 func LoginOption(entry, name string) string {
-	module, _ := jaas.Parse(entry) // Kafka cannot use such an entry either
+	module, _ := jaas.Parse(entry) // Kafka cannot use a malformed entry either
 	return module.Option(name)
 }
 
-// publicOptions say who logs in and how. Every other option counts as a secret.
+// publicOptions describe the identity and the login method. All other options are treated as
+// secrets.
 var publicOptions = []string{"principal", "keyTab", "useKeyTab", "storeKey", "serviceName", "useTicketCache", "ticketCache", "renewTGT", "doNotPrompt", "refreshKrb5Config",
 	"isInitiator", "debug", "username", "tokenauth", "clientId", "scope", "oauth.client.id", "oauth.scope"}
 
-// redactOptions hides only the secrets of a JAAS entry, so that a reviewer sees whose identity
-// it is. It marks those that differ from an older entry. ok is false for any other value.
+// redactOptions redacts only the secrets of a JAAS entry, so that a reviewer can see the identity.
+// It marks the secrets that differ from the older entry. ok is false if value is not a JAAS entry.
 func redactOptions(key, value string, older *string) (shown string, ok bool) {
 	module, err := jaas.Parse(value)
 	if err != nil || !strings.HasSuffix(key, jaasKey) {

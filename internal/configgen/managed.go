@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// managers are programs that write files over again and again, and where each
-// has their settings.
-func managers() map[string]string {
+// configManagers maps each configuration management tool to the source from which it regenerates
+// files.
+func configManagers() map[string]string {
 	return map[string]string{
 		"ansible": "its templates", "puppet": "its manifests", "chef": "its templates", "salt": "its states", "saltstack": "its states",
 		"cfengine": "its promises", "rudder": "its directives", "terraform": "its configuration", "confd": "its templates", "consul-template": "its templates",
@@ -17,28 +17,28 @@ func managers() map[string]string {
 }
 
 const (
-	aManager = `\b(ansible|puppet|chef|salt|saltstack|cfengine|rudder|terraform|confd|consul-template|helm|ambari|cloudera)\b`
-	isMade   = `\b(?:managed|maintained|controlled|(?:auto-?)?generated)\b`
+	toolExpr    = `\b(ansible|puppet|chef|salt|saltstack|cfengine|rudder|terraform|confd|consul-template|helm|ambari|cloudera)\b`
+	managedExpr = `\b(?:managed|maintained|controlled|(?:auto-?)?generated)\b`
 )
 
 var (
-	madeByManager = regexp.MustCompile(isMade + `(?: [\w'-]+){0,3}? (?:by|with|via|using|through|from|in) (?:[\w'-]+ ){0,2}?` + aManager)
-	managerMade   = regexp.MustCompile(aManager + `[ -](?:is |has )?` + isMade)
-	// noLonger is what a sentence says of a time that is over.
-	noLonger = regexp.MustCompile(`\b(?:until|till|formerly|previously|no longer|never|used to be|once|not (?:yet )?` + isMade + `|(?:was|were|been) (?:managed|maintained|controlled))\b`)
-	// sentence is an end of one: a full stop, or a line of a comment without words.
-	sentence = regexp.MustCompile(`[.;!?](?:\s|$)|\n[\s#!*=-]*\n`)
-	notWords = regexp.MustCompile(`[\s#!*=:,]+`)
+	managedByToolPattern = regexp.MustCompile(managedExpr + `(?: [\w'-]+){0,3}? (?:by|with|via|using|through|from|in) (?:[\w'-]+ ){0,2}?` + toolExpr)
+	toolManagedPattern   = regexp.MustCompile(toolExpr + `[ -](?:is |has )?` + managedExpr)
+	// negationPattern matches wording for a file that is not, or is no longer, managed.
+	negationPattern = regexp.MustCompile(`\b(?:until|till|formerly|previously|no longer|never|used to be|once|not (?:yet )?` + managedExpr + `|(?:was|were|been) (?:managed|maintained|controlled))\b`)
+	// sentenceEndPattern matches closing punctuation, or a comment line without words.
+	sentenceEndPattern = regexp.MustCompile(`[.;!?](?:\s|$)|\n[\s#!*=-]*\n`)
+	separatorPattern   = regexp.MustCompile(`[\s#!*=:,]+`)
 )
 
-// managedBy finds the program whose name a comment has beside the word managed,
-// maintained or generated; text is in lower case.
+// managedBy finds a tool that a comment mentions next to a word such as managed, maintained or
+// generated. text must be lowercase.
 func managedBy(text string) (Generated, bool) {
-	for _, said := range sentence.Split(text, -1) {
-		said = strings.TrimSpace(notWords.ReplaceAllString(said, " "))
-		for _, form := range []*regexp.Regexp{madeByManager, managerMade} {
-			if m := form.FindStringSubmatch(said); m != nil && !noLonger.MatchString(said) {
-				return Generated{By: strings.ToUpper(m[1][:1]) + m[1][1:], From: managers()[m[1]], Sign: fmt.Sprintf("a comment says %q", bounded(m[0]))}, true
+	for _, sentence := range sentenceEndPattern.Split(text, -1) {
+		sentence = strings.TrimSpace(separatorPattern.ReplaceAllString(sentence, " "))
+		for _, pattern := range []*regexp.Regexp{managedByToolPattern, toolManagedPattern} {
+			if m := pattern.FindStringSubmatch(sentence); m != nil && !negationPattern.MatchString(sentence) {
+				return Generated{By: strings.ToUpper(m[1][:1]) + m[1][1:], From: configManagers()[m[1]], Sign: fmt.Sprintf("a comment says %q", bounded(m[0]))}, true
 			}
 		}
 	}

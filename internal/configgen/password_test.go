@@ -5,31 +5,31 @@ import (
 	"testing"
 )
 
-// What Kafka 3.9.2 itself encrypted, with the secret "encoder".
+// Kafka 3.9.2 encrypted these values with the secret "encoder".
 const (
-	byDefault = "initializationVector:i4lV1uawDBRN5p5KPrc1hA==,keyLength:128,salt:StUUFnGVM4Y8DhQvPUeLJxwysA5jDmYiwkqs6A47SQw7Y/yWRDx9ryr45PUJXw4PJqMgC1C6tSPsm786YWztHHvjysbgJbFQch5/wiuue4+7hQojojckxm58Y3MhvJgDtpka1jY7uq2r7O0QE77nsPfUYzj6l7fpEd9E3h83LFDtYROZILPsado89RC0Nt0r0RB/qTTrxvi2LPoS3ZeHFjHn54ah5jdUpT53ILi8wkfN0sjaVI/2ENAh3WjQl/W3wwVV25qNWI0cRyHd612bcz2i7JAoIPRXB3FaJNkKerJQvVO6p+2YwkgOKrXAh07NNnK4BnyuflMXtjTQz4090w==,keyFactoryAlgorithm:PBKDF2WithHmacSHA512,cipherAlgorithm:AES/CBC/PKCS5Padding,iterations:4096,passwordLength:15,encryptedPassword:WrWf8PvqLtoqZzl7ecKqvYwzVmI1gEIyqvFu1Ei4dpk="
-	bySHA1    = "initializationVector:1osRbQXNDZQIWigoJ+QixQ==,keyLength:256,salt:3Yoj+EqugcD7126hQ0kbKOTzbDkHlPDna6+iEM7r0l5q385w+a+1TIzywxGzmdCoCG59mltCChcHCbv2jHjpOSapbZscvHY8QnGa/thXygDBDv270e90b93VR1Xp+WHczNjsPFtkLUYa+FP/hCvIYMlUrALJ0NLUXeaCkGfo/bfwwXd7GwhyLTwh8WsHs5CE//mp8BKL39Kbw7AOpEL+rEcBJw1uoBNBQslDpu7YGLgXZWfA0RKHqD2IoUpHv5p30FZ1043TZCZPSKgHjcbCTmcwtKVXmwTqBgUI0/sQ1OSLaWMichYmn7rpcnW1agCtiHnd/BPIAK6NYRNo37t3sg==,keyFactoryAlgorithm:PBKDF2WithHmacSHA1,cipherAlgorithm:AES/CBC/PKCS5Padding,iterations:1024,passwordLength:1,encryptedPassword:A+gPUDxaZbaAHFgdkoDTyw=="
+	encryptedDefault = "initializationVector:i4lV1uawDBRN5p5KPrc1hA==,keyLength:128,salt:StUUFnGVM4Y8DhQvPUeLJxwysA5jDmYiwkqs6A47SQw7Y/yWRDx9ryr45PUJXw4PJqMgC1C6tSPsm786YWztHHvjysbgJbFQch5/wiuue4+7hQojojckxm58Y3MhvJgDtpka1jY7uq2r7O0QE77nsPfUYzj6l7fpEd9E3h83LFDtYROZILPsado89RC0Nt0r0RB/qTTrxvi2LPoS3ZeHFjHn54ah5jdUpT53ILi8wkfN0sjaVI/2ENAh3WjQl/W3wwVV25qNWI0cRyHd612bcz2i7JAoIPRXB3FaJNkKerJQvVO6p+2YwkgOKrXAh07NNnK4BnyuflMXtjTQz4090w==,keyFactoryAlgorithm:PBKDF2WithHmacSHA512,cipherAlgorithm:AES/CBC/PKCS5Padding,iterations:4096,passwordLength:15,encryptedPassword:WrWf8PvqLtoqZzl7ecKqvYwzVmI1gEIyqvFu1Ei4dpk="
+	encryptedSHA1    = "initializationVector:1osRbQXNDZQIWigoJ+QixQ==,keyLength:256,salt:3Yoj+EqugcD7126hQ0kbKOTzbDkHlPDna6+iEM7r0l5q385w+a+1TIzywxGzmdCoCG59mltCChcHCbv2jHjpOSapbZscvHY8QnGa/thXygDBDv270e90b93VR1Xp+WHczNjsPFtkLUYa+FP/hCvIYMlUrALJ0NLUXeaCkGfo/bfwwXd7GwhyLTwh8WsHs5CE//mp8BKL39Kbw7AOpEL+rEcBJw1uoBNBQslDpu7YGLgXZWfA0RKHqD2IoUpHv5p30FZ1043TZCZPSKgHjcbCTmcwtKVXmwTqBgUI0/sQ1OSLaWMichYmn7rpcnW1agCtiHnd/BPIAK6NYRNo37t3sg==,keyFactoryAlgorithm:PBKDF2WithHmacSHA1,cipherAlgorithm:AES/CBC/PKCS5Padding,iterations:1024,passwordLength:1,encryptedPassword:A+gPUDxaZbaAHFgdkoDTyw=="
 )
 
-func TestAStoredSecretIsComparedWithTheFiles(t *testing.T) {
+func TestSameSecret_ComparesEncryptedValueWithFile(t *testing.T) {
 	t.Parallel()
 	const key, encoder = "listener.name.client.ssl.key.password", "password.encoder.secret=encoder\n"
 	for _, c := range []struct {
 		name, file, stored string
 		same               bool
 	}{
-		{"as Kafka has it by default", encoder + key + `=plain "s\u00e9cret";`, byDefault, true},
-		{"an older digest", encoder + key + "=x", bySHA1, true},
-		{"after the encoder's secret was changed", "password.encoder.secret=new\npassword.encoder.old.secret=encoder\n" + key + "=x", bySHA1, true},
-		{"another value", encoder + key + "=y", bySHA1, false},
-		{"another encoder", "password.encoder.secret=other\n" + key + "=x", bySHA1, false},
-		{"no encoder", key + "=x", bySHA1, false},
-		{"none in the file", encoder, bySHA1, false},
-		{"from a provider", encoder + key + "=${file:/a:b}", bySHA1, false},
+		{"as Kafka has it by default", encoder + key + `=plain "s\u00e9cret";`, encryptedDefault, true},
+		{"an older digest", encoder + key + "=x", encryptedSHA1, true},
+		{"after the encoder's secret was changed", "password.encoder.secret=new\npassword.encoder.old.secret=encoder\n" + key + "=x", encryptedSHA1, true},
+		{"another value", encoder + key + "=y", encryptedSHA1, false},
+		{"another encoder", "password.encoder.secret=other\n" + key + "=x", encryptedSHA1, false},
+		{"no encoder", key + "=x", encryptedSHA1, false},
+		{"none in the file", encoder, encryptedSHA1, false},
+		{"from a provider", encoder + key + "=${file:/a:b}", encryptedSHA1, false},
 		{"not encrypted", encoder + key + "=x", "x", false},
-		{"rounds without end", encoder + key + "=x", strings.Replace(bySHA1, "iterations:1024", "iterations:2000000000", 1), false},
-		{"a cut off text", encoder + key + "=x", strings.Replace(bySHA1, "A+gPUDxaZbaAHFgdkoDTyw==", "A+gP", 1), false},
-		{"a key of no size", encoder + key + "=x", strings.Replace(bySHA1, "keyLength:256", "keyLength:-8", 1), false},
+		{"rounds without end", encoder + key + "=x", strings.Replace(encryptedSHA1, "iterations:1024", "iterations:2000000000", 1), false},
+		{"a cut off text", encoder + key + "=x", strings.Replace(encryptedSHA1, "A+gPUDxaZbaAHFgdkoDTyw==", "A+gP", 1), false},
+		{"a key of no size", encoder + key + "=x", strings.Replace(encryptedSHA1, "keyLength:256", "keyLength:-8", 1), false},
 	} {
 		doc, err := Parse([]byte(c.file))
 		if err != nil {

@@ -7,11 +7,11 @@ import (
 	"migrator/internal/kafka/configdef"
 )
 
-// Refusal is a setting whose value Kafka cannot take.
+// Refusal is a config whose value Kafka rejects.
 type Refusal struct{ Key, Text string }
 
-// Refused lists those of a file, by Kafka's own table of types and ranges. A
-// comment behind a value is part of that value.
+// Refused returns the configs in doc that violate Kafka's types and ranges. A trailing comment is
+// part of the value.
 func Refused(doc *Document) []Refusal {
 	var out []Refusal
 	for _, key := range doc.Keys() {

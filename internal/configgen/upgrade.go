@@ -9,10 +9,10 @@ import (
 	"migrator/internal/kafka/configdef"
 )
 
-// Edit is a change of a file that leaves the node in its mode.
+// Edit is a change to a properties file that does not change the node's mode.
 type Edit string
 
-// Edits of the plans before and after the migration. The empty one changes nothing.
+// Edits for the plans before and after the migration. The empty Edit changes nothing.
 const (
 	PinProtocol   Edit = "pin-protocol"
 	RaiseProtocol Edit = "raise-protocol"
@@ -21,11 +21,12 @@ const (
 	DropZooKeeper Edit = "drop-zookeeper"
 )
 
-// ProtocolKey holds a broker in ZooKeeper mode at a version, whatever its software.
+// ProtocolKey pins the protocol version of a ZooKeeper-mode broker, regardless of its Kafka
+// version.
 const ProtocolKey = "inter.broker.protocol.version"
 
-// Edited answers a node's file after an edit; a second time changes nothing. Of the
-// settings it takes the quorum, and KafkaVersion as what the node ran at the beginning.
+// Edited applies an edit to a node's file. It is idempotent. From s it uses the quorum and
+// KafkaVersion, which is the version that the node ran before the upgrade.
 func Edited(node cluster.Node, edit Edit, current []byte, s Settings, extra []Setting) (Rendered, error) {
 	before, err := Parse(current)
 	if err != nil {
@@ -66,15 +67,15 @@ func editRows(edit Edit, in input, extra []Setting) []row {
 	}
 }
 
-// kafka4Rows keep what 4.x would lose silently, in words that 3.9 reads alike: a way back
-// needs no other file. Extra settings are how people mend what 4.x refuses, for by now
-// nobody else may edit the file.
+// kafka4Rows preserves behavior that 4.x would silently drop. 3.9 interprets the result
+// identically, so a revert can keep the file. Operators fix values that 4.x rejects through extra,
+// because only migrator may edit the file at this point.
 func kafka4Rows(extra []Setting) []row {
 	const notes = "Kafka 4.0 upgrade notes"
 	var rows []row
 	for _, e := range extra {
-		_, was := configdef.Find(configdef.Broker, e.Key)
-		if _, is := configdef.Find4(configdef.Broker, e.Key); is || !was && !strings.Contains(e.Key, "zookeeper.") {
+		_, inKafka3 := configdef.Find(configdef.Broker, e.Key)
+		if _, inKafka4 := configdef.Find4(configdef.Broker, e.Key); inKafka4 || !inKafka3 && !strings.Contains(e.Key, "zookeeper.") {
 			rows = append(rows, row{op: opSet, key: e.Key, value: text(e.Value), reason: "from this node's `settings`", source: "migrations.yaml"})
 		}
 	}
@@ -93,11 +94,11 @@ func kafka4Rows(extra []Setting) []row {
 }
 
 func usesBridgeProtocol(doc *Document, kafkaVersion string) bool {
-	version, _ := effectiveIBP(doc, kafkaVersion) // one before 3.0 has no name here
+	version, _ := effectiveIBP(doc, kafkaVersion) // versions before 3.0 are not recognized
 	return strings.HasPrefix(version, cluster.Bridge+"-")
 }
 
-// Pinned is the protocol version that a file names; empty: none.
+// Pinned returns the protocol version that file sets, or "" if it sets none.
 func Pinned(file []byte) string {
 	doc, err := Parse(file)
 	if err != nil {
@@ -107,14 +108,14 @@ func Pinned(file []byte) string {
 	return strings.TrimSpace(value)
 }
 
-// Outgrew says that a broker's file names a protocol version that this software does not know.
+// Outgrew reports whether a broker's file sets a protocol version that is newer than kafkaVersion.
 func Outgrew(file []byte, kafkaVersion string) bool {
 	pinned, ok := cluster.ParseVersion(Pinned(file))
-	software, _ := cluster.ParseVersion(kafkaVersion)
-	return ok && !software.AtLeast(pinned.Major, pinned.Minor)
+	installed, _ := cluster.ParseVersion(kafkaVersion)
+	return ok && !installed.AtLeast(pinned.Major, pinned.Minor)
 }
 
-// OldFormat says that a message.format.version is from before record batches (0.11).
+// OldFormat reports whether a message.format.version predates record batches (0.11).
 func OldFormat(version string) bool {
 	version = strings.TrimSpace(version)
 	return strings.HasPrefix(version, "0.") && !strings.HasPrefix(version, "0.11")

@@ -9,7 +9,7 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-func TestEditsOfAJourney(t *testing.T) {
+func TestEdited_AppliesUpgradeEdits(t *testing.T) {
 	const jmx = "org.apache.kafka.common.metrics.JmxReporter"
 	s := Settings{KafkaVersion: "3.7.2", Quorum: Quorum{Voters: []cluster.Node{{ID: 3001, Host: "c1", Port: 9093}}}}
 	for _, tt := range []struct {

@@ -12,8 +12,8 @@ const (
 	ruleProviders = "confluent.authorizer.access.rule.providers"
 )
 
-// vendorRows are what a vendor's build wants of a broker in a mode beside Kafka's
-// own settings, as far as it is publicly known. Kafka ignores these keys.
+// vendorRows returns the additional broker configs that vendor builds are publicly known to require
+// in mode. Apache Kafka ignores these keys.
 func vendorRows(mode cluster.Mode) []row {
 	switch mode {
 	case cluster.ZKMigrating:
@@ -26,7 +26,7 @@ func vendorRows(mode cluster.Mode) []row {
 	return nil
 }
 
-// ofConfluent: the file has settings that only Confluent's software knows.
+// ofConfluent reports whether the file has Confluent-specific configs.
 func ofConfluent(doc *Document) bool {
 	return slices.ContainsFunc(doc.Keys(), func(key string) bool { return strings.HasPrefix(key, "confluent.") })
 }

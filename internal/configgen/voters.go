@@ -11,7 +11,7 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// The two settings by which a node finds the controllers.
+// A node discovers the controllers through one of these configs.
 const (
 	votersKey    = "controller.quorum.voters"
 	bootstrapKey = "controller.quorum.bootstrap.servers"
@@ -19,13 +19,13 @@ const (
 
 var voterPattern = regexp.MustCompile(`^(\d{1,10})@(?:\w+://)?\[?([\w.:%-]+?)\]?:(\d{1,5})$`)
 
-// List is a setting's entries between commas.
+// List returns the entries of a comma-separated config.
 func (d *Document) List(key string) []string {
 	value, _ := d.Value(key)
 	return list(value)
 }
 
-// StaticVoters reads controller.quorum.voters; none where the file has no such list.
+// StaticVoters parses controller.quorum.voters. It returns nil if the config is unset.
 func StaticVoters(doc *Document) ([]cluster.Node, error) {
 	var out []cluster.Node
 	for _, entry := range doc.List(votersKey) {
@@ -37,26 +37,26 @@ func StaticVoters(doc *Document) ([]cluster.Node, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s has %s, which is not a node ID", votersKey, m[1])
 		}
-		port, _ := strconv.Atoi(m[3]) // digits, by voterPattern
+		port, _ := strconv.Atoi(m[3]) // voterPattern matches only digits
 		out = append(out, cluster.Node{ID: int32(id), Role: cluster.Controller, Host: m[2], Port: port})
 	}
 	return out, nil
 }
 
-// ListsVoters says that a node with this file looks for the quorum at a controller.
+// ListsVoters reports whether doc lists controller n as a voter or as a bootstrap server.
 func ListsVoters(doc *Document, n cluster.Node) bool {
 	return slices.ContainsFunc(slices.Concat(doc.List(votersKey), doc.List(bootstrapKey)), func(entry string) bool {
 		return strings.EqualFold(entry, HostPort(n)) || strings.EqualFold(entry, voters([]cluster.Node{n}))
 	})
 }
 
-// Bootstraps says that a file is one of a dynamic quorum.
+// Bootstraps reports whether file is configured for a dynamic quorum.
 func Bootstraps(file []byte) bool {
 	doc, err := Parse(file)
 	return err == nil && len(doc.List(bootstrapKey)) > 0
 }
 
-// WithVoters is a file that names these controllers and no others.
+// WithVoters returns file with its list of controllers replaced by nodes.
 func WithVoters(file []byte, nodes []cluster.Node, dynamic bool) ([]byte, error) {
 	doc, err := Parse(file)
 	if err != nil {
@@ -76,17 +76,17 @@ func WithVoters(file []byte, nodes []cluster.Node, dynamic bool) ([]byte, error)
 }
 
 func (d *Document) put(key, value string) error {
-	switch now, present := d.Value(key); {
+	switch current, present := d.Value(key); {
 	case !present:
 		return d.Append(key, value)
-	case now != value:
+	case current != value:
 		return d.Set(key, value)
 	}
 	return nil
 }
 
-// Sibling makes a new controller's file from that of another: its own id, address and
-// folders, and then the extra settings.
+// Sibling derives a new controller's file from that of an existing controller. It replaces the ID,
+// address and directories, and then applies the extra configs.
 func Sibling(file []byte, n cluster.Node, dirs []string, extra []Setting) ([]byte, error) {
 	doc, err := Parse(file)
 	if err != nil {

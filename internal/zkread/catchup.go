@@ -5,25 +5,25 @@ import (
 	"time"
 )
 
-// gather is how long a sync waits for other reads that need one: a round of
-// observation puts all its questions at once, and each sync costs the ensemble.
-const gather = 5 * time.Millisecond
+// syncBatchDelay is how long a sync waits for other reads to share it. A poll issues all of its
+// reads at once, and each sync adds load to the ensemble.
+const syncBatchDelay = 5 * time.Millisecond
 
 // sharedSync is one sync that several reads wait for.
 type sharedSync struct {
 	done chan struct{}
-	err  error // once done
+	err  error // valid after done is closed
 }
 
-// catchUp returns when the member that we read from has all that was committed
-// before the call. Only a sync that was not asked for yet can promise that.
+// catchUp waits until the connected server has every transaction that was committed before the
+// call. Only a sync that has not been sent yet can guarantee that.
 func (r *Reader) catchUp(ctx context.Context) error {
 	r.mu.Lock()
 	s := r.next
 	if s == nil {
 		s = &sharedSync{done: make(chan struct{})}
 		r.next = s
-		time.AfterFunc(gather, func() { r.sync(s) })
+		time.AfterFunc(syncBatchDelay, func() { r.sync(s) })
 	}
 	r.mu.Unlock()
 	select {
@@ -34,7 +34,8 @@ func (r *Reader) catchUp(ctx context.Context) error {
 	}
 }
 
-// sync has a time limit of its own: whoever came first may leave early.
+// sync sends the shared request. It has its own timeout, because the first caller may cancel while
+// others still wait.
 func (r *Reader) sync(s *sharedSync) {
 	r.mu.Lock()
 	r.next = nil

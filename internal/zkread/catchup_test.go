@@ -5,9 +5,8 @@ import (
 	"testing"
 )
 
-// Eight questions of a round once cost eight syncs, each of which the leader of the
-// ensemble answers.
-func TestReadsThatBeginTogetherShareASync(t *testing.T) {
+// The ensemble's leader handles every sync, so the eight reads of a poll must not send one each.
+func TestReader_ConcurrentReadsShareASync(t *testing.T) {
 	s := server(t)
 	put(s, map[string]string{"/controller_epoch": "7"})
 	r := open(t, s.Addr())
@@ -25,7 +24,7 @@ func TestReadsThatBeginTogetherShareASync(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	if n := s.Requests() - before; n > reads+2 { // on a busy machine two of them
+	if n := s.Requests() - before; n > reads+2 { // allow two syncs on a busy host
 		t.Errorf("%d requests for %d reads", n, reads)
 	}
 }

@@ -2,8 +2,8 @@ package zkread
 
 import "context"
 
-// Notices counts those of changed settings without reading one: their list alone can
-// be longer than an answer.
+// Notices counts the config change notifications without listing them, because the list can exceed
+// the maximum response size.
 func (r *Reader) Notices(ctx context.Context) (int, error) {
 	n, err := r.fresh(ctx, "/config/changes")
 	if err != nil || !n.present {

@@ -8,17 +8,16 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// noVersion is one that no znode has: a server judges the right to write before the
-// version, so a write that names it tells of the right and changes nothing. -1 would
-// mean any version.
+// noVersion is a version that no znode has. The server checks ACLs before the version, so a write
+// with it tests the permission without changing anything. -1 would match any version.
 const noVersion = math.MaxInt32
 
-// Refused tries the writes that a way back makes, in the same kind of request, and
-// answers those that ZooKeeper would not let us make. states are znodes of partitions.
+// Refused probes the writes of a revert, using the same request type, and returns those that
+// ZooKeeper would deny. states lists the paths of partition state znodes.
 func (r *Reader) Refused(ctx context.Context, states []string) ([]string, error) {
 	writes := []struct {
-		path, what string
-		op         any
+		path, description string
+		op                any
 	}{
 		{"/controller_epoch", "set /controller_epoch", &zk.SetDataRequest{Path: r.full("/controller_epoch"), Version: noVersion}},
 		{"/controller", "delete /controller", &zk.DeleteRequest{Path: r.full("/controller"), Version: noVersion}},
@@ -26,28 +25,29 @@ func (r *Reader) Refused(ctx context.Context, states []string) ([]string, error)
 	}
 	for _, path := range states {
 		w := writes[0]
-		w.path, w.what, w.op = path, "set "+path, &zk.SetDataRequest{Path: r.full(path), Version: noVersion}
+		w.path, w.description, w.op = path, "set "+path, &zk.SetDataRequest{Path: r.full(path), Version: noVersion}
 		writes = append(writes, w)
 	}
 	var out []string
 	for _, w := range writes {
-		may, err := r.may(ctx, w.path, w.op)
+		allowed, err := r.probeWrite(ctx, w.path, w.op)
 		if err != nil {
 			return nil, err
 		}
-		if !may {
-			out = append(out, w.what)
+		if !allowed {
+			out = append(out, w.description)
 		}
 	}
 	return out, nil
 }
 
-// MayDelete says whether we may delete a znode, there or not: a right on its parent.
+// MayDelete reports whether this session may delete a znode. The znode need not exist, because the
+// permission is set on its parent.
 func (r *Reader) MayDelete(ctx context.Context, path string) (bool, error) {
-	return r.may(ctx, path, &zk.DeleteRequest{Path: r.full(path), Version: noVersion})
+	return r.probeWrite(ctx, path, &zk.DeleteRequest{Path: r.full(path), Version: noVersion})
 }
 
-func (r *Reader) may(ctx context.Context, path string, write any) (bool, error) {
+func (r *Reader) probeWrite(ctx context.Context, path string, write any) (bool, error) {
 	_, err := r.ask(ctx, path, func() (node, error) {
 		_, err := r.conn.Multi(write)
 		if errors.Is(err, zk.ErrBadVersion) {
@@ -55,8 +55,8 @@ func (r *Reader) may(ctx context.Context, path string, write any) (bool, error) 
 		}
 		return node{}, err
 	})
-	var refused *NodeError
-	if errors.As(err, &refused) && refused.NotAllowed {
+	var nodeErr *NodeError
+	if errors.As(err, &nodeErr) && nodeErr.NotAllowed {
 		return false, nil
 	}
 	return err == nil, err

@@ -9,9 +9,9 @@ import (
 	"migrator/internal/zkread/zkfake"
 )
 
-// A login that may read everything and write nothing was found out by a way back, with
-// all controllers stopped.
-func TestTheRightToGoBackIsTriedWithoutChangingAnything(t *testing.T) {
+// Without the probe, a revert would discover read-only credentials only after it has stopped all
+// controllers.
+func TestRefused_ProbesRevertPermissionsWithoutChanges(t *testing.T) {
 	s, err := zkfake.Start()
 	if err != nil {
 		t.Fatal(err)
@@ -27,15 +27,15 @@ func TestTheRightToGoBackIsTriedWithoutChangingAnything(t *testing.T) {
 	}
 	t.Cleanup(r.Close)
 	for _, row := range []struct {
-		name string
-		kept []string // that another login alone may write
-		want []string
+		name      string
+		protected []string // znodes that only another user may write
+		want      []string
 	}{
 		{"everything is open", nil, nil},
 		{"the epoch is the brokers'", []string{"/kafka/controller_epoch"}, []string{"set /controller_epoch"}},
 		{"so are the root and the partitions", []string{"/kafka", "/kafka" + state}, []string{"set /controller_epoch", "delete /controller", "delete /migration", "set " + state}},
 	} {
-		for _, path := range row.kept {
+		for _, path := range row.protected {
 			s.Keep(path, "kafka:secret")
 		}
 		got, err := r.Refused(t.Context(), []string{state})
@@ -44,7 +44,7 @@ func TestTheRightToGoBackIsTriedWithoutChangingAnything(t *testing.T) {
 		}
 	}
 	for _, path := range []string{"/kafka/controller_epoch", "/kafka/controller", "/kafka" + state} {
-		if data, there := s.Data(path); !there || string(data) != "as it was" {
+		if data, exists := s.Data(path); !exists || string(data) != "as it was" {
 			t.Errorf("%s is %q", path, data)
 		}
 	}

@@ -7,41 +7,42 @@ import (
 )
 
 const (
-	// entriesEvery is how seldom entries are read again that came and went nowhere.
-	entriesEvery = 10 * time.Second
-	// entriesPerSecond bounds it for large clusters.
-	entriesPerSecond = 10
+	// registryRefreshInterval is how long registrations are cached while no broker joins or leaves.
+	registryRefreshInterval = 10 * time.Second
+	// registryReadsPerSecond limits the average read rate, which extends that interval for large
+	// clusters.
+	registryReadsPerSecond = 10
 )
 
-// Registry reads /brokers/ids again and again. An entry comes and goes with its
-// broker, which the folder itself tells; what stands in it hardly ever changes, and
-// a thousand brokers would be a thousand questions each time. One call at a time.
+// Registry caches /brokers/ids for polling, which would otherwise take one request per broker. The
+// parent znode's Pzxid changes when a broker joins or leaves, and the content of a registration
+// rarely changes. Registry is not safe for concurrent use.
 type Registry struct {
 	reader *Reader
-	state  int64 // Pzxid of /brokers/ids as list was read
-	read   time.Time
+	pzxid  int64 // Pzxid of /brokers/ids when list was read
+	readAt time.Time
 	list   []BrokerRegistration
 }
 
-// Registry begins one that knows nothing.
+// Registry returns a Registry with an empty cache.
 func (r *Reader) Registry() *Registry { return &Registry{reader: r} }
 
-// Brokers is as Reader.Brokers.
+// Brokers is like Reader.Brokers, but uses the cache.
 func (g *Registry) Brokers(ctx context.Context) ([]BrokerRegistration, error) {
 	n, err := g.reader.fresh(ctx, "/brokers/ids")
 	if err != nil {
 		return nil, err
 	}
-	due := max(entriesEvery, time.Duration(len(g.list))*time.Second/entriesPerSecond)
-	if n.present && !g.read.IsZero() && n.stat.Pzxid == g.state && time.Since(g.read) < due {
+	ttl := max(registryRefreshInterval, time.Duration(len(g.list))*time.Second/registryReadsPerSecond)
+	if n.present && !g.readAt.IsZero() && n.stat.Pzxid == g.pzxid && time.Since(g.readAt) < ttl {
 		return slices.Clone(g.list), nil
 	}
-	begun := time.Now()
+	start := time.Now()
 	list, err := g.reader.Brokers(ctx)
 	if err != nil {
-		g.read = time.Time{}
+		g.readAt = time.Time{}
 		return list, err
 	}
-	g.state, g.read, g.list = n.stat.Pzxid, begun, list
+	g.pzxid, g.readAt, g.list = n.stat.Pzxid, start, list
 	return slices.Clone(list), nil
 }

@@ -5,8 +5,9 @@ import (
 	"testing"
 )
 
-// At rest sixty brokers cost as much as one; who came anew is seen at once.
-func TestRegistrationsThatStayAreNotReadAgain(t *testing.T) {
+// Polling sixty unchanged brokers costs as much as polling one, and a new registration is detected
+// immediately.
+func TestRegistry_CachesUnchangedRegistrations(t *testing.T) {
 	s := server(t)
 	entry := func(id int) (string, []byte) {
 		return fmt.Sprintf("/brokers/ids/%d", id), fmt.Appendf(nil, `{"version":5,"host":"b%[1]d","port":9092,"endpoints":["PLAINTEXT://b%[1]d:9092"]}`, id)

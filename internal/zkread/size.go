@@ -47,7 +47,7 @@ func (r *Reader) RoundTrips(ctx context.Context) (s RoundTrips, err error) {
 	}
 	// A rejected write changes nothing, but passes through the leader and the transaction log.
 	s.Write, err = medianTime(func() error {
-		_, err := r.may(ctx, epoch, &zk.SetDataRequest{Path: r.full(epoch), Version: noVersion})
+		_, err := r.probeWrite(ctx, epoch, &zk.SetDataRequest{Path: r.full(epoch), Version: noVersion})
 		return err
 	})
 	return s, err

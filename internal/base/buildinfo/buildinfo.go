@@ -10,31 +10,31 @@ import (
 )
 
 //go:embed RELEASE
-var number string
+var releaseNumber string
 
-// commit is put in by make, as git describe tells it: Go notes none in a linked
-// worktree, and where GOFLAGS forbids it.
+// commit is set by make from git describe. Go records no commit in a linked worktree, or if GOFLAGS
+// disables VCS stamping.
 var commit string
 
-// Build is one built program. Its JSON is for scripts and stays as it is.
+// Build describes a binary. Its JSON form is a stable interface for scripts.
 type Build struct {
 	Release string  `json:"release"`
 	Commit  *string `json:"commit"`  // null when it was built outside a checkout, or with -buildvcs=false
-	Changed bool    `json:"changed"` // files differed from that commit
+	Changed bool    `json:"changed"` // the working tree had uncommitted changes
 	Go      string  `json:"go"`
 }
 
-// Current is the running program.
+// Current describes the running binary.
 func Current() Build {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		info = &debug.BuildInfo{GoVersion: "go unknown"}
 	}
-	return of(info)
+	return fromBuildInfo(info)
 }
 
-func of(info *debug.BuildInfo) Build {
-	b := Build{Release: strings.TrimSpace(number), Go: info.GoVersion}
+func fromBuildInfo(info *debug.BuildInfo) Build {
+	b := Build{Release: strings.TrimSpace(releaseNumber), Go: info.GoVersion}
 	if revision, changed := strings.CutSuffix(commit, "-dirty"); revision != "" {
 		b.Commit, b.Changed = &revision, changed
 	}

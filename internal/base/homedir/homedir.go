@@ -10,39 +10,39 @@ import (
 	"strings"
 )
 
-// Dir is where a user's files are. A service of systemd's has no HOME, or that of
-// the first process: then the user's own entry counts, as for ssh.
+// Dir returns the current user's home directory. A systemd service may have no HOME, or inherit "/"
+// from init. Dir then falls back to the user's passwd entry, which ssh also uses.
 func Dir() (string, error) {
 	dir, err := os.UserHomeDir()
 	if err == nil && dir != "/" {
 		return dir, nil
 	}
-	me, failed := user.Current()
-	if failed != nil || me.HomeDir == "" {
+	current, userErr := user.Current()
+	if userErr != nil || current.HomeDir == "" {
 		return dir, err
 	}
-	return me.HomeDir, nil
+	return current.HomeDir, nil
 }
 
-// Path is a path as a shell would have given it: with `--data=~/x`, from systemd and
-// from compose the ~ arrives as it is, and who tidies a folder of that name up with
-// `rm -r ~` loses everything. Variables are not known here, so they are refused.
-func Path(said string) (string, error) {
+// Path expands a leading ~ as a shell does. The ~ arrives unexpanded from `--data=~/x`, systemd and
+// Compose, and a user who tries to remove a directory of that name with `rm -r ~` deletes the home
+// directory. A leading variable is rejected, because its value is unknown here.
+func Path(path string) (string, error) {
 	switch {
-	case strings.HasPrefix(said, "$"):
-		return "", fmt.Errorf("%q starts with a variable that was not expanded: write an absolute path, or ./%s for a file with that literal name", said, said)
-	case !strings.HasPrefix(said, "~"):
-		return said, nil
+	case strings.HasPrefix(path, "$"):
+		return "", fmt.Errorf("%q starts with a variable that was not expanded: write an absolute path, or ./%s for a file with that literal name", path, path)
+	case !strings.HasPrefix(path, "~"):
+		return path, nil
 	}
-	rest, below := strings.CutPrefix(said, "~/")
-	if !below && said != "~" {
-		return "", fmt.Errorf("%q starts with ~ followed by a user name: write an absolute path, or ./%s for a file with that literal name", said, said)
+	rest, hasSubpath := strings.CutPrefix(path, "~/")
+	if !hasSubpath && path != "~" {
+		return "", fmt.Errorf("%q starts with ~ followed by a user name: write an absolute path, or ./%s for a file with that literal name", path, path)
 	}
 	dir, err := Dir()
 	if err != nil || !filepath.IsAbs(dir) {
 		return "", errors.New("~ refers to the home directory, but this user has none: write an absolute path")
 	}
-	if !below {
+	if !hasSubpath {
 		return dir, nil
 	}
 	return filepath.Join(dir, rest), nil

@@ -5,30 +5,30 @@ import (
 	"testing"
 )
 
-// Started as a unit, the service looked for known hosts in /.ssh.
-func TestAServiceWithoutHomeHasItsUsers(t *testing.T) {
-	me, err := user.Current()
+// Without the fallback, a systemd service would search /.ssh for known hosts.
+func TestDir_FallsBackToPasswdEntry(t *testing.T) {
+	current, err := user.Current()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for said, want := range map[string]string{"": me.HomeDir, "/": me.HomeDir, "/home/alice": "/home/alice"} {
-		t.Setenv("HOME", said)
+	for input, want := range map[string]string{"": current.HomeDir, "/": current.HomeDir, "/home/alice": "/home/alice"} {
+		t.Setenv("HOME", input)
 		if got, err := Dir(); got != want || err != nil {
-			t.Errorf("HOME=%q: %q, %v; want %q", said, got, err, want)
+			t.Errorf("HOME=%q: %q, %v; want %q", input, got, err, want)
 		}
 	}
 }
 
-func TestATildeIsTheHomeFolderAndNeverAName(t *testing.T) {
+func TestPath_ExpandsOrRejectsTilde(t *testing.T) {
 	t.Setenv("HOME", "/home/alice")
-	for said, want := range map[string]string{"~": "/home/alice", "~/mig": "/home/alice/mig", "~/": "/home/alice", "./~": "./~", "data": "data", "": "", "a~b": "a~b"} {
-		if got, err := Path(said); got != want || err != nil {
-			t.Errorf("%q: %q, %v; want %q", said, got, err, want)
+	for input, want := range map[string]string{"~": "/home/alice", "~/mig": "/home/alice/mig", "~/": "/home/alice", "./~": "./~", "data": "data", "": "", "a~b": "a~b"} {
+		if got, err := Path(input); got != want || err != nil {
+			t.Errorf("%q: %q, %v; want %q", input, got, err, want)
 		}
 	}
-	for _, said := range []string{"~bob/mig", "~~", "$HOME/mig", "${DATA}"} {
-		if got, err := Path(said); err == nil {
-			t.Errorf("%q became %q", said, got)
+	for _, input := range []string{"~bob/mig", "~~", "$HOME/mig", "${DATA}"} {
+		if got, err := Path(input); err == nil {
+			t.Errorf("%q became %q", input, got)
 		}
 	}
 }

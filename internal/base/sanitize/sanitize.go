@@ -10,44 +10,43 @@ import (
 	"unicode/utf8"
 )
 
-// MaxLineBytes is how much of a text Line shows, in bytes.
+// MaxLineBytes is the length at which Line truncates.
 const MaxLineBytes = 300
 
-// MaxCauseBytes bounds an error that is shown whole: ours end with what to do, and the longest
-// is that of a changed host key.
+// MaxCauseBytes is the length at which Cause truncates. migrator's own errors must fit, because
+// they end with the remedy. The longest one reports a changed host key.
 const MaxCauseBytes = 1000
 
-// Line is a text for a sentence of ours.
+// Line sanitizes text for use inside a message.
 func Line(text string) string { return Truncate(text, MaxLineBytes) }
 
-// Cause is Line for an error, which may end with its remedy.
+// Cause is like Line, with a higher limit for an error that may end with its remedy.
 func Cause(text string) string { return Truncate(text, MaxCauseBytes) }
 
 // Brief is Truncate for a summary of a text that is available in full elsewhere. It cuts
 // after a sentence or clause if it can, so that it does not show half of a command.
-func Brief(text string, most int) string {
-	if len(text) <= most {
-		return Truncate(text, most)
+func Brief(text string, limit int) string {
+	if len(text) <= limit {
+		return Truncate(text, limit)
 	}
-	head := text[:most]
+	head := text[:limit]
 	for _, boundary := range []string{". ", "; ", ": ", " "} {
-		if i := strings.LastIndex(head, boundary); i >= most/4 {
-			return Truncate(head[:i], most) + " ..."
+		if i := strings.LastIndex(head, boundary); i >= limit/4 {
+			return Truncate(head[:i], limit) + " ..."
 		}
 	}
-	return Truncate(text, most)
+	return Truncate(text, limit)
 }
 
-// Truncate is a text on one line, cut at a character behind at most so many bytes;
-// three dots then say that more follows. Line ends, and whatever else a terminal
-// might obey or no reader sees, are one blank for a run of them, and none at the
-// end; what is no character is a question mark.
-func Truncate(text string, most int) string {
+// Truncate returns text as a single line. Text longer than limit bytes is cut at a rune boundary
+// and followed by "...". Each run of line breaks and other nonprintable characters becomes one
+// space, or is dropped at the end. Invalid UTF-8 bytes become question marks.
+func Truncate(text string, limit int) string {
 	end := ""
-	if len(text) > most {
-		text, end = text[:runeBoundary(text, most)], "..."
+	if len(text) > limit {
+		text, end = text[:runeBoundary(text, limit)], "..."
 	}
-	if !strings.ContainsFunc(text, func(r rune) bool { return !shown(r) }) {
+	if !strings.ContainsFunc(text, func(r rune) bool { return !isPrintable(r) }) {
 		return text + end
 	}
 	var b strings.Builder
@@ -68,23 +67,23 @@ func Truncate(text string, most int) string {
 	return b.String() + end
 }
 
-func shown(r rune) bool { return r != utf8.RuneError && unicode.IsPrint(r) }
+func isPrintable(r rune) bool { return r != utf8.RuneError && unicode.IsPrint(r) }
 
-// runeBoundary is where the last whole character ends.
-func runeBoundary(text string, most int) int {
-	for i := most - 1; i >= max(0, most-utf8.UTFMax); i-- {
+// runeBoundary returns the end of the last complete rune in text[:limit].
+func runeBoundary(text string, limit int) int {
+	for i := limit - 1; i >= max(0, limit-utf8.UTFMax); i-- {
 		if utf8.RuneStart(text[i]) {
-			if !utf8.FullRuneInString(text[i:most]) {
+			if !utf8.FullRuneInString(text[i:limit]) {
 				return i
 			}
 			break
 		}
 	}
-	return most
+	return limit
 }
 
-// Lines keeps the lines and tabs of a text that is shown whole, such as a page for
-// a terminal, and shows what else a terminal might obey as \x escapes.
+// Lines sanitizes multiline text, such as terminal output, without truncating it. It keeps newlines
+// and tabs, and replaces other nonprintable characters with \x escapes.
 func Lines(text string) string {
 	var b strings.Builder
 	for _, r := range text {

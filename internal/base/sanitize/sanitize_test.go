@@ -7,11 +7,11 @@ import (
 	"unicode/utf8"
 )
 
-func TestHostileTextIsOneShortLine(t *testing.T) {
+func TestTruncate_ReturnsOnePrintableLine(t *testing.T) {
 	for name, tt := range map[string]struct {
-		text string
-		most int
-		want string
+		text  string
+		limit int
+		want  string
 	}{
 		"our own words stay":                    {"3 of 5 brokers: größer, 東京", 80, "3 of 5 brokers: größer, 東京"},
 		"blanks of a value are what it is":      {" 1  ", 80, " 1  "},
@@ -27,7 +27,7 @@ func TestHostileTextIsOneShortLine(t *testing.T) {
 		"no character is cut in two":            {"ab東京", 4, "ab..."},
 		"a broken end does not hide all before": {"ab\xbf\xbf\xbf", 3, "ab?..."},
 	} {
-		if got := Truncate(tt.text, tt.most); got != tt.want {
+		if got := Truncate(tt.text, tt.limit); got != tt.want {
 			t.Errorf("%s: %q, want %q", name, got, tt.want)
 		}
 	}
@@ -36,19 +36,19 @@ func TestHostileTextIsOneShortLine(t *testing.T) {
 	}
 }
 
-func TestAPageKeepsItsLinesAndNothingATerminalObeys(t *testing.T) {
+func TestLines_EscapesControlCharacters(t *testing.T) {
 	if got, want := Lines("a\tb\nc\x1b[2J\r\u202e"), "a\tb\nc\\x1b[2J\\x0d\\x202e"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
 
-func FuzzNoTextDoesHarm(f *testing.F) {
+func FuzzSanitize(f *testing.F) {
 	f.Add("\x1b]0;title\a\xff東", 5)
-	f.Fuzz(func(t *testing.T, text string, most int) {
-		most = max(0, min(most, 1000))
-		got := Truncate(text, most)
-		if len(got) > most+len("...") || !utf8.ValidString(got) || strings.ContainsFunc(got, func(r rune) bool { return !unicode.IsPrint(r) }) {
-			t.Errorf("%q of at most %d bytes: %q", text, most, got)
+	f.Fuzz(func(t *testing.T, text string, limit int) {
+		limit = max(0, min(limit, 1000))
+		got := Truncate(text, limit)
+		if len(got) > limit+len("...") || !utf8.ValidString(got) || strings.ContainsFunc(got, func(r rune) bool { return !unicode.IsPrint(r) }) {
+			t.Errorf("%q of at most %d bytes: %q", text, limit, got)
 		}
 		if again := Truncate(got, len(got)); again != got {
 			t.Errorf("%q changes once more, to %q", got, again)
@@ -59,11 +59,11 @@ func FuzzNoTextDoesHarm(f *testing.F) {
 	})
 }
 
-func TestBriefDoesNotCutACommandInHalf(t *testing.T) {
+func TestBrief_DoesNotSplitACommand(t *testing.T) {
 	const text = "the host key of b1 is unknown. To trust it, run: ssh-keyscan b1 >> known_hosts"
-	for most, want := range map[int]string{len(text): text, 52: "the host key of b1 is unknown ...", 20: "the host key of b1 ..."} {
-		if got := Brief(text, most); got != want {
-			t.Errorf("Brief(%d) = %q, want %q", most, got, want)
+	for limit, want := range map[int]string{len(text): text, 52: "the host key of b1 is unknown ...", 20: "the host key of b1 ..."} {
+		if got := Brief(text, limit); got != want {
+			t.Errorf("Brief(%d) = %q, want %q", limit, got, want)
 		}
 	}
 }

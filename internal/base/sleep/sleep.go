@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// For returns nil after d, or the context's error where that ends first.
+// For returns nil after d, or the context's error if the context ends first.
 func For(ctx context.Context, d time.Duration) error {
 	timer := time.NewTimer(d)
 	defer timer.Stop()

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestForWaitsItsTimeOrUntilTheContextEnds(t *testing.T) {
+func TestFor_WaitsForDurationOrContext(t *testing.T) {
 	for name, c := range map[string]struct {
 		limit, took time.Duration
 		want        error

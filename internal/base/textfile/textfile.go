@@ -9,30 +9,30 @@ import (
 )
 
 var (
-	markUTF8    = []byte{0xef, 0xbb, 0xbf}
-	markLittle  = []byte{0xff, 0xfe}
-	markBig     = []byte{0xfe, 0xff}
-	windowsEnds = []byte("\r\n")
+	bomUTF8    = []byte{0xef, 0xbb, 0xbf}
+	bomUTF16LE = []byte{0xff, 0xfe}
+	bomUTF16BE = []byte{0xfe, 0xff}
+	crlf       = []byte("\r\n")
 )
 
-// Normalize is the text in UTF-8, without a byte order mark and with LF at the ends of
-// its lines. Notepad and PowerShell's `>` save UTF-16, some editors put a mark in
-// front, and Windows ends lines with CR LF.
+// Normalize converts data to UTF-8 with LF line endings and no byte order mark. Notepad and
+// PowerShell's `>` write UTF-16, some editors add a byte order mark, and Windows uses CRLF.
 func Normalize(data []byte) []byte {
 	if order := utf16Order(data); order != nil {
 		data = decodeUTF16(data, order)
 	}
-	data = bytes.TrimPrefix(data, markUTF8)
-	return bytes.ReplaceAll(data, windowsEnds, []byte("\n"))
+	data = bytes.TrimPrefix(data, bomUTF8)
+	return bytes.ReplaceAll(data, crlf, []byte("\n"))
 }
 
-// utf16Order tells UTF-16 by its mark, or without one by zero bytes: letters of most languages
-// have one in each pair, most of them on the same side. It is nil for anything else.
+// utf16Order returns the byte order of UTF-16 data, or nil for any other encoding. Without a byte
+// order mark, it detects UTF-16 by zero bytes: each ASCII character has one, always in the same
+// half of its code unit.
 func utf16Order(data []byte) binary.ByteOrder {
 	switch {
-	case bytes.HasPrefix(data, markLittle):
+	case bytes.HasPrefix(data, bomUTF16LE):
 		return binary.LittleEndian
-	case bytes.HasPrefix(data, markBig):
+	case bytes.HasPrefix(data, bomUTF16BE):
 		return binary.BigEndian
 	case len(data) == 0 || len(data)%2 != 0:
 		return nil
@@ -58,18 +58,18 @@ func decodeUTF16(data []byte, order binary.ByteOrder) []byte {
 	for i := range units {
 		units[i] = order.Uint16(data[2*i:])
 	}
-	return []byte(string(utf16.Decode(units))) // its mark is now that of UTF-8
+	return []byte(string(utf16.Decode(units))) // a byte order mark is converted too
 }
 
-// DescribeEncoding says how the text was saved where that is not plain, for programs that do not
-// read it so: "as UTF-16", "with a byte order mark" or "with Windows line ends".
+// DescribeEncoding describes an encoding that other programs may misread: "as UTF-16", "with a byte
+// order mark" or "with Windows line ends". It returns "" if none applies.
 func DescribeEncoding(data []byte) string {
 	switch {
 	case utf16Order(data) != nil:
 		return "as UTF-16"
-	case bytes.HasPrefix(data, markUTF8):
+	case bytes.HasPrefix(data, bomUTF8):
 		return "with a byte order mark"
-	case bytes.Contains(data, windowsEnds):
+	case bytes.Contains(data, crlf):
 		return "with Windows line ends"
 	default:
 		return ""

@@ -5,11 +5,11 @@ import (
 	"unicode/utf16"
 )
 
-// saved is text as Notepad's "Unicode" and PowerShell's `>` write it.
-func saved(text string, big bool) []byte {
+// encodeUTF16 encodes text as Notepad's "Unicode" format and PowerShell's `>` do.
+func encodeUTF16(text string, bigEndian bool) []byte {
 	var out []byte
 	for _, u := range utf16.Encode([]rune(text)) {
-		if big {
+		if bigEndian {
 			out = append(out, byte(u>>8), byte(u))
 		} else {
 			out = append(out, byte(u), byte(u>>8))
@@ -18,7 +18,7 @@ func saved(text string, big bool) []byte {
 	return out
 }
 
-func TestHoweverItWasSavedTheTextIsTheSame(t *testing.T) {
+func TestNormalize_ConvertsEachEncoding(t *testing.T) {
 	const want = "name: Zürich 𝄞\n\nend"
 	windows := "name: Zürich 𝄞\r\n\r\nend"
 	for name, data := range map[string][]byte{
@@ -26,21 +26,21 @@ func TestHoweverItWasSavedTheTextIsTheSame(t *testing.T) {
 		"Windows line ends":                 []byte(windows),
 		"a byte order mark":                 []byte("\ufeff" + want),
 		"both":                              []byte("\ufeff" + windows),
-		"UTF-16, little end first":          saved("\ufeff"+windows, false),
-		"UTF-16, big end first":             saved("\ufeff"+windows, true),
-		"UTF-16 without a mark":             saved(want, false),
-		"UTF-16, big end first and no mark": saved(want, true),
+		"UTF-16, little end first":          encodeUTF16("\ufeff"+windows, false),
+		"UTF-16, big end first":             encodeUTF16("\ufeff"+windows, true),
+		"UTF-16 without a mark":             encodeUTF16(want, false),
+		"UTF-16, big end first and no mark": encodeUTF16(want, true),
 	} {
 		if got := string(Normalize(data)); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)
 		}
-		if odd := DescribeEncoding(data); (odd == "") != (name == "as it is") {
-			t.Errorf("%s: saved %q", name, odd)
+		if description := DescribeEncoding(data); (description == "") != (name == "as it is") {
+			t.Errorf("%s: saved %q", name, description)
 		}
 	}
 }
 
-func TestWhatIsNoTextStaysAsItIs(t *testing.T) {
+func TestNormalize_LeavesOtherDataUnchanged(t *testing.T) {
 	for _, data := range []string{"", "a", "\x00", "\x00\x00", "\x05\x00\xff\x01\x80\x07", "a\rb", "\xe4\xf6\xfc", "\xfe\xed\xfe\xed"} {
 		if got := string(Normalize([]byte(data))); got != data {
 			t.Errorf("%q became %q", data, got)

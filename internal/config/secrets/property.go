@@ -10,8 +10,8 @@ import (
 	"migrator/internal/kafka/jaas"
 )
 
-// property is one value of a properties file, such as a client.properties that
-// Kafka's own tools have. Of a login it is the password, unless the source names an option.
+// property reads one value from a properties file, such as the client.properties of Kafka's tools.
+// For a JAAS entry it returns the password, unless the source specifies an option.
 func property(from *config.SecretSource) (string, error) {
 	text, err := contents(from.File)
 	if err != nil {

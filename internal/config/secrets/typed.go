@@ -13,46 +13,48 @@ import (
 	"migrator/internal/config"
 )
 
-// assignment is a line of an environment or properties file: the name of a variable, or
-// one whose last word says that a secret follows.
+// assignment matches a line from an environment or properties file: a variable name, or a key whose
+// last word indicates a secret, followed by a value.
 var assignment = regexp.MustCompile(`^\s*(export\s+)?([A-Z][A-Z0-9]*(_[A-Z0-9]+)+\s*=|(?i:([a-z0-9]+[_.-])*(pass|password|passwd|passphrase|pwd|pw|secret|token|key)(\s*=|:\s)))\s*\S`)
 
-// typed is the secret in a text that a person wrote or pasted, without what an editor
-// adds. What else stands beside it may be meant: Doubts names that.
+// typed extracts a secret from text that a user typed or pasted. It normalizes the encoding and
+// strips trailing newlines. Other surrounding text may be intentional, so it is kept, and Warnings
+// reports it.
 func typed(text string) (string, error) {
 	plain := withoutEnd(string(textfile.Normalize([]byte(text))))
 	switch {
 	case !utf8.ValidString(plain):
-		return filled(withoutEnd(text)) // a key of random bytes
+		return filled(withoutEnd(text)) // a binary key
 	case strings.HasPrefix(plain, "$ANSIBLE_VAULT;"):
 		return "", errors.New("it is encrypted with Ansible Vault: have Ansible write the decrypted secret instead")
 	}
 	return filled(plain)
 }
 
-// Warnings names each secret of a file beside which something stands that would be a part
-// of it. A login with it fails, but a secret may look so: it is taken as it is.
+// Warnings reports secrets that appear to include extra text, such as quotes or spaces. Extra text
+// makes authentication fail, but it may be part of the real secret, so the value is used unchanged.
 func Warnings(f config.File) []config.Problem {
 	var out []config.Problem
 	for _, s := range f.Secrets {
 		if s.From.Key != "" || len(s.From.Command) > 0 {
-			continue // a program wrote it
+			continue // the value comes from a parser or a command
 		}
 		text, err := read(context.Background(), s.From)
 		if err != nil {
-			continue // told where it is needed, which may be on another machine
+			continue // reported when the secret is used, possibly on another host
 		}
-		if beside := around(text); beside != "" {
-			doubt := s.At
-			doubt.Message = fmt.Sprintf("the secret in %s: %s, which is treated as part of the secret. If that is unintended, store only the secret there", s.From, beside)
-			out = append(out, doubt)
+		if extra := describeExtraText(text); extra != "" {
+			warning := s.At
+			warning.Message = fmt.Sprintf("the secret in %s: %s, which is treated as part of the secret. If that is unintended, store only the secret there", s.From, extra)
+			out = append(out, warning)
 		}
 	}
 	return out
 }
 
-// around names what stands beside a secret, and nothing of either.
-func around(text string) string {
+// describeExtraText describes suspicious text around a secret without quoting any of the value. It
+// returns "" if there is none.
+func describeExtraText(text string) string {
 	first, _ := utf8.DecodeRuneInString(text)
 	last, _ := utf8.DecodeLastRuneInString(text)
 	switch {
@@ -61,10 +63,10 @@ func around(text string) string {
 	case strings.Contains(text, "\n"):
 		return "it has multiple lines"
 	case strings.HasSuffix(strings.TrimSpace(text), ";"):
-		return "" // a JAAS entry, which blanks do not change
-	case unseen(first):
+		return "" // a JAAS entry, where surrounding spaces are harmless
+	case isInvisible(first):
 		return "it starts with a space or an invisible character"
-	case unseen(last):
+	case isInvisible(last):
 		return "it ends with a space or an invisible character"
 	case len(text) > 2 && first == last && (first == '"' || first == '\''):
 		return "it is enclosed in quotes"
@@ -75,8 +77,9 @@ func around(text string) string {
 	}
 }
 
-// unseen are blanks of every kind, and marks that take no room: pages and chats add them.
-func unseen(r rune) bool {
+// isInvisible reports whether r is whitespace, a control character or a zero-width character. Web
+// pages and chat tools add them to copied text.
+func isInvisible(r rune) bool {
 	return unicode.IsSpace(r) || unicode.IsControl(r) || unicode.Is(unicode.Cf, r)
 }
 

@@ -13,8 +13,8 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// kept is a file with this text.
-func kept(t *testing.T, text string) *config.SecretSource {
+// writeSecretFile writes text to a temporary file and returns it as a secret source.
+func writeSecretFile(t *testing.T, text string) *config.SecretSource {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "secret")
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
@@ -23,7 +23,7 @@ func kept(t *testing.T, text string) *config.SecretSource {
 	return &config.SecretSource{File: path}
 }
 
-func TestWhatAnEditorAddsIsNoPartOfASecret(t *testing.T) {
+func TestRead_StripsEditorArtifacts(t *testing.T) {
 	wide := []byte{0xff, 0xfe}
 	for _, u := range utf16.Encode([]rune("hush=Ä\r\n")) {
 		wide = binary.LittleEndian.AppendUint16(wide, u)
@@ -39,17 +39,17 @@ func TestWhatAnEditorAddsIsNoPartOfASecret(t *testing.T) {
 		"\"quoted":         "\"quoted",
 		`org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b"; `: `org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b"; `,
 	} {
-		got, err := secrets.Read(t.Context(), kept(t, text))
+		got, err := secrets.Read(t.Context(), writeSecretFile(t, text))
 		if err != nil || got.Reveal() != want {
 			t.Errorf("%q: got %q, %v", text, got.Reveal(), err)
 		}
 	}
 }
 
-// Such a text was the password as it stood, and the login failed without a hint. It may
-// be one: who has had it for years must not be locked out.
-func TestWhatStandsBesideASecretIsNamedWithoutIt(t *testing.T) {
-	for text, says := range map[string]string{
+// Without a warning, authentication with such a value fails with no hint of the cause. The value
+// may also be the real password, so rejecting it would lock its user out.
+func TestWarnings_ReportExtraTextWithoutTheSecret(t *testing.T) {
+	for text, want := range map[string]string{
 		"hush \n":                  "an invisible character",
 		"hush\u00a0":               "an invisible character",
 		"hush\u200b":               "an invisible character",
@@ -63,33 +63,33 @@ func TestWhatStandsBesideASecretIsNamedWithoutIt(t *testing.T) {
 		"hush":                     "",
 		"two words":                "",
 	} {
-		source := kept(t, text)
+		source := writeSecretFile(t, text)
 		if got, err := secrets.Read(t.Context(), source); err != nil || got.Reveal() != strings.ReplaceAll(strings.TrimRight(text, "\r\n"), "\r\n", "\n") {
 			t.Errorf("%q: got %q, %v", text, got.Reveal(), err)
 		}
-		doubts := secrets.Warnings(config.File{Secrets: []config.PlacedSecret{{At: config.Problem{Line: 7}, From: source}}})
-		if says == "" {
-			if len(doubts) > 0 {
-				t.Errorf("%q is doubted: %v", text, doubts)
+		warnings := secrets.Warnings(config.File{Secrets: []config.PlacedSecret{{At: config.Problem{Line: 7}, From: source}}})
+		if want == "" {
+			if len(warnings) > 0 {
+				t.Errorf("%q is doubted: %v", text, warnings)
 			}
 			continue
 		}
-		if len(doubts) != 1 || doubts[0].Line != 7 || !strings.Contains(doubts[0].Message, says) || strings.Contains(doubts[0].Message, "hush") {
-			t.Errorf("%q: want %q and not the secret, got %v", text, says, doubts)
+		if len(warnings) != 1 || warnings[0].Line != 7 || !strings.Contains(warnings[0].Message, want) || strings.Contains(warnings[0].Message, "hush") {
+			t.Errorf("%q: want %q and not the secret, got %v", text, want, warnings)
 		}
 	}
 }
 
-func TestWhatIsNoSecretIsRefused(t *testing.T) {
-	for text, says := range map[string]string{"$ANSIBLE_VAULT;1.1;AES256\n6162": "Ansible Vault", "\ufeff \r\n": "it is empty"} {
-		if _, err := secrets.Read(t.Context(), kept(t, text)); err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "6162") {
+func TestRead_RejectsEmptyAndVaultFiles(t *testing.T) {
+	for text, want := range map[string]string{"$ANSIBLE_VAULT;1.1;AES256\n6162": "Ansible Vault", "\ufeff \r\n": "it is empty"} {
+		if _, err := secrets.Read(t.Context(), writeSecretFile(t, text)); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "6162") {
 			t.Errorf("%q: got %v", text, err)
 		}
 	}
 }
 
-// A line end that reached a controller's file would begin another key there.
-func TestNoPropertyHoldsSeveralLines(t *testing.T) {
+// A newline in a value would inject another key into the controller's properties file.
+func TestFill_RejectsMultilineSecret(t *testing.T) {
 	source := &config.SecretSource{Command: []string{"printf", `hush\nprocess.roles=broker`}}
 	m := config.Migration{Nodes: []config.Node{{Node: cluster.Node{ID: 3001, Role: cluster.Controller},
 		Settings: []config.Setting{{Key: "ssl.key.password", Secret: &config.LateSecret{From: source}}}}}}

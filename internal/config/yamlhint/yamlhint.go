@@ -24,7 +24,7 @@ func newRule(pattern, message string) rule { return rule{regexp.MustCompile(patt
 
 const keyStart = `^\s*(?:- +)*`
 
-// fileRules apply to every line: the parser often stops far from these faults.
+// fileRules apply to every line, because the parser often stops far from these errors.
 var fileRules = []rule{
 	newRule(`^(?P<at><{7}|={7}|>{7})(?: .*)?$`, "unresolved merge conflict: keep one side and delete the conflict markers"),
 	newRule(`^\s*(?P<at>\{%).*%\}\s*$`, "unrendered template line: render the template first, then validate the result"),
@@ -92,7 +92,7 @@ func nearbyLines(lines []string, errorLine int) []int {
 
 var quotedOrComment = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^']*'|(?:^|\s)#.*`)
 
-// unclosedBracket finds a [ or { without its partner. The parser reports one only at the next key.
+// unclosedBracket finds an unmatched [ or {. The parser reports one only at the next key.
 func unclosedBracket(lines []string) (Hint, bool) {
 	const opening, closing = "[{", "]}"
 	var open []Hint

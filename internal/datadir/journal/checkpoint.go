@@ -11,23 +11,24 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// bucketCheckpoints holds, by migration, the state that its entries fold into. It saves
-// a start the reading of them and is worth nothing without them: they all stay.
-// Earlier programs do not look at it and fold the entries.
+// bucketCheckpoints stores each migration's replayed state, so that startup need not read all
+// entries. A checkpoint is only a cache, and all entries are retained. Earlier releases ignore this
+// bucket and replay the entries.
 var bucketCheckpoints = []byte("kept")
 
-// headBytes come before a kept state: checksum, Seq and the program that folded it.
-const headBytes = sumBytes + 8 + sha256.Size
+// checkpointHeaderBytes is the size of the header before the state: checksum, Seq and the digest of
+// the binary that wrote it.
+const checkpointHeaderBytes = sumBytes + 8 + sha256.Size
 
-// SaveCheckpoint stores the state that a migration's entries up to seq fold into, instead
-// of the one kept before.
+// SaveCheckpoint stores the state that results from replaying a migration's entries up to seq. It
+// replaces the previous checkpoint.
 func (s *Store) SaveCheckpoint(migration string, seq uint64, state []byte) error {
-	program, err := s.program()
+	buildDigest, err := s.program()
 	if err != nil {
 		return fmt.Errorf("save the state of %s: identify this build: %w", migration, err)
 	}
-	value := make([]byte, sumBytes, headBytes+len(state))
-	value = append(binary.BigEndian.AppendUint64(value, seq), program...)
+	value := make([]byte, sumBytes, checkpointHeaderBytes+len(state))
+	value = append(binary.BigEndian.AppendUint64(value, seq), buildDigest...)
 	value = append(value, state...)
 	binary.BigEndian.PutUint32(value, sum(value[sumBytes:]))
 	err = guarded(func() error {
@@ -45,9 +46,9 @@ func (s *Store) SaveCheckpoint(migration string, seq uint64, state []byte) error
 	return nil
 }
 
-// Checkpoint is the state stored last and the entry it reaches to. There is none, and
-// all entries are to be folded, when it is damaged or another build of this
-// program made it, which may have folded otherwise or known fewer kinds.
+// Checkpoint returns the latest saved state and the sequence number of the last entry in it. It
+// returns no state if the checkpoint is corrupt or comes from another build, which may replay
+// entries differently or know fewer kinds. The caller must then replay all entries.
 func (s *Store) Checkpoint(migration string) (seq uint64, state []byte) {
 	err := s.db.View(func(tx *bbolt.Tx) error {
 		seq, state = s.kept(tx, []byte(migration))
@@ -60,14 +61,14 @@ func (s *Store) Checkpoint(migration string) (seq uint64, state []byte) {
 	return seq, state
 }
 
-// kept answers bytes that live as long as the transaction.
+// kept reads and verifies a migration's checkpoint. The state is valid only during the transaction.
 func (s *Store) kept(tx *bbolt.Tx, migration []byte) (seq uint64, state []byte) {
 	var value []byte
 	err := guarded(func() error {
 		if bucket := tx.Bucket(bucketCheckpoints); bucket != nil {
 			value = bucket.Get(migration)
 		}
-		if len(value) < headBytes || binary.BigEndian.Uint32(value) != sum(value[sumBytes:]) {
+		if len(value) < checkpointHeaderBytes || binary.BigEndian.Uint32(value) != sum(value[sumBytes:]) {
 			value = nil
 		}
 		return nil
@@ -75,24 +76,23 @@ func (s *Store) kept(tx *bbolt.Tx, migration []byte) (seq uint64, state []byte) 
 	if err != nil || value == nil {
 		return 0, nil
 	}
-	program, err := s.program()
+	buildDigest, err := s.program()
 	entries := tx.Bucket(bucketMigrations).Bucket(migration)
 	seq = binary.BigEndian.Uint64(value[sumBytes:])
-	if err != nil || !bytes.Equal(program, value[sumBytes+8:headBytes]) || entries == nil || seq > entries.Sequence() {
+	if err != nil || !bytes.Equal(buildDigest, value[sumBytes+8:checkpointHeaderBytes]) || entries == nil || seq > entries.Sequence() {
 		return 0, nil
 	}
-	return seq, value[headBytes:]
+	return seq, value[checkpointHeaderBytes:]
 }
 
-// program tells builds of this program apart by the digest of the file that runs
-// here, not of one that has taken its place since. Where the system does not
-// show that file, no state is kept.
+// program identifies this build by the SHA-256 digest of the running executable, even if the file
+// has since been replaced. Checkpoints are unavailable on systems without /proc/self/exe.
 func program() ([]byte, error) {
 	f, err := os.Open("/proc/self/exe")
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = f.Close() }() // only read
+	defer func() { _ = f.Close() }() // read-only file
 	h := sha256.New()
 	if _, err := io.Copy(h, f); err != nil {
 		return nil, err

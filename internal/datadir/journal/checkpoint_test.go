@@ -8,14 +8,14 @@ import (
 	"testing"
 )
 
-func mustKeep(t *testing.T, s *Store, seq uint64, state string) {
+func mustSaveCheckpoint(t *testing.T, s *Store, seq uint64, state string) {
 	t.Helper()
 	if err := s.SaveCheckpoint("m", seq, []byte(state)); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func TestTheStateKeptLastComesBack(t *testing.T) {
+func TestCheckpoint_ReturnsLatestAfterReopen(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, dir)
 	if seq, state := s.Checkpoint("m"); seq != 0 || state != nil {
@@ -24,8 +24,8 @@ func TestTheStateKeptLastComesBack(t *testing.T) {
 	for range 3 {
 		mustAppend(t, s, "m", "intent", nil)
 	}
-	mustKeep(t, s, 2, "two")
-	mustKeep(t, s, 3, "three")
+	mustSaveCheckpoint(t, s, 2, "two")
+	mustSaveCheckpoint(t, s, 3, "three")
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -41,13 +41,13 @@ func TestTheStateKeptLastComesBack(t *testing.T) {
 	}
 }
 
-// Another build may fold otherwise, and know fewer kinds: it reads all entries.
-func TestAnotherBuildTrustsNoKeptState(t *testing.T) {
+// Another build may replay entries differently or know fewer kinds, so it must read all entries.
+func TestCheckpoint_IgnoredByAnotherBuild(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, dir)
 	mustAppend(t, s, "m", "future", nil)
 	s.program = func() ([]byte, error) { return bytes.Repeat([]byte{1}, 32), nil }
-	mustKeep(t, s, 1, "state")
+	mustSaveCheckpoint(t, s, 1, "state")
 	if _, state := s.Checkpoint("m"); string(state) != "state" {
 		t.Errorf("the build that kept it reads %q", state)
 	}
@@ -62,11 +62,11 @@ func TestAnotherBuildTrustsNoKeptState(t *testing.T) {
 	}
 }
 
-func TestADamagedStateLeavesTheEntries(t *testing.T) {
+func TestCheckpoint_CorruptionLeavesEntriesReadable(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, dir)
 	mustAppend(t, s, "m", "intent", nil)
-	mustKeep(t, s, 1, "the state")
+	mustSaveCheckpoint(t, s, 1, "the state")
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}

@@ -5,14 +5,14 @@ import (
 	"fmt"
 )
 
-// blobRef is the body of an entry as stored when the real one lies in Blobs: the
-// plan of a thousand brokers with its diffs has several megabytes.
+// blobRef replaces the body of an entry when that body is stored in Blobs. A plan for a thousand
+// brokers takes several megabytes with its diffs.
 type blobRef struct {
 	Blob string `json:"blob"` // SHA-256
 }
 
-// storeLargeBody answers what is stored for an entry. A large body is on the disk
-// before the entry that names it.
+// storeLargeBody moves a large body to a blob and returns the entry to store. The blob reaches the
+// disk before the entry that refers to it.
 func (s *Store) storeLargeBody(e Entry) (Entry, error) {
 	if len(e.Body) <= maxBody {
 		return e, nil
@@ -26,16 +26,16 @@ func (s *Store) storeLargeBody(e Entry) (Entry, error) {
 	return e, err
 }
 
-// whole gives an entry its body back, so that no reader knows where it lay.
+// whole restores an entry's body from its blob, so that blob storage is transparent to readers.
 func (s *Store) whole(e Entry) (Entry, error) {
 	if e.V != versionAside {
 		return e, nil
 	}
-	var at blobRef
-	if err := e.Decode(&at); err != nil {
+	var ref blobRef
+	if err := e.Decode(&ref); err != nil {
 		return Entry{}, err
 	}
-	body, err := s.blobs.Get(at.Blob)
+	body, err := s.blobs.Get(ref.Blob)
 	if err != nil {
 		return Entry{}, fmt.Errorf("%w; the body of entry %d is stored in the blobs directory next to the journal, which must be restored with it: %w", ErrDamaged, e.Seq, err)
 	}

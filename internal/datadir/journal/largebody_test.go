@@ -11,8 +11,8 @@ import (
 	"go.etcd.io/bbolt"
 )
 
-// A plan with its diffs for a thousand brokers has several megabytes.
-func TestALargeBodyLiesAsideAndComesBackWhole(t *testing.T) {
+// A plan for a thousand brokers takes several megabytes with its diffs.
+func TestLargeBody_RoundTripsThroughBlob(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, dir)
 	large := strings.Repeat("x", 8<<20)

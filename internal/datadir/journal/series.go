@@ -10,16 +10,15 @@ import (
 	"migrator/internal/base/atomicfile"
 )
 
-// seriesDir holds one small file for each migration: how it went over time. They
-// are worth nothing to the migration itself. So nothing refuses to open for their
-// sake.
+// seriesDir contains one small file of chart history per migration. The migration does not depend
+// on these files, so they never prevent the store from opening.
 const seriesDir = "series"
 
 func (s *Store) seriesFile(migration string) string {
 	return filepath.Join(s.dir, seriesDir, migration+".json")
 }
 
-// SaveSeries replaces what was kept of a migration's series.
+// SaveSeries replaces a migration's saved chart history.
 func (s *Store) SaveSeries(migration string, data []byte) error {
 	path := s.seriesFile(migration)
 	err := os.MkdirAll(filepath.Dir(path), dirMode)
@@ -32,7 +31,7 @@ func (s *Store) SaveSeries(migration string, data []byte) error {
 	return nil
 }
 
-// LoadSeries is what was kept last; nil without an error where nothing was.
+// LoadSeries returns a migration's saved chart history, or nil and no error if there is none.
 func (s *Store) LoadSeries(migration string) ([]byte, error) {
 	data, err := os.ReadFile(s.seriesFile(migration))
 	if errors.Is(err, fs.ErrNotExist) {

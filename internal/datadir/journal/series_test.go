@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// A folder of an earlier release has no series, and nothing depends on them.
-func TestSeriesLieBesideTheJournal(t *testing.T) {
+// Chart history is optional: a data directory from an earlier release has none.
+func TestSeries_PersistAcrossReopen(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, dir)
 	if data, err := s.LoadSeries("m"); data != nil || err != nil {

@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// Curves are all series of a migration, as the API gives them and as they are kept.
+// Curves contains all series of a migration, in the form used by the API and on disk.
 type Curves struct {
-	From        *time.Time  `json:"from"`         // null: nothing was seen yet
-	Until       *time.Time  `json:"until"`        // of the newest figures
-	StepSeconds float64     `json:"step_seconds"` // that one point covers
-	Times       []time.Time `json:"times"`        // begin of each point
+	From        *time.Time  `json:"from"`         // null if there are no samples yet
+	Until       *time.Time  `json:"until"`        // time of the newest sample
+	StepSeconds float64     `json:"step_seconds"` // interval that one point covers
+	Times       []time.Time `json:"times"`        // start of each interval
 	Series      []Series    `json:"series"`
 	Marks       []Mark      `json:"marks"`
 
@@ -24,21 +24,21 @@ type Curves struct {
 	limits   Values
 }
 
-// Series is one curve: the worst value within each point, null where it is not known.
+// Series is one metric over time. Each value is the worst of its interval, or null if unknown.
 type Series struct {
 	Name   Name       `json:"name"`
-	Limit  *float64   `json:"limit"` // above it the migration holds or a drill has failed; null: there is none
-	Worst  *Moment    `json:"worst"` // of the whole time
+	Limit  *float64   `json:"limit"` // a higher value blocks the migration or fails a drill; null: no limit
+	Worst  *Moment    `json:"worst"` // over the entire time range
 	Values []*float64 `json:"values"`
 }
 
-// Moment is a value and when it was seen.
+// Moment is a value with its timestamp.
 type Moment struct {
 	At    time.Time `json:"at"`
 	Value float64   `json:"value"`
 }
 
-// Of is the series of that name; one that is not there has no values.
+// Of returns the named series. If it does not exist, all of its values are nil.
 func (c Curves) Of(name Name) Series {
 	i := slices.IndexFunc(c.Series, func(s Series) bool { return s.Name == name })
 	if i < 0 {
@@ -47,9 +47,9 @@ func (c Curves) Of(name Name) Series {
 	return c.Series[i]
 }
 
-// Curves shows what was kept. Nothing in the answer changes later.
+// Curves returns a snapshot of the recorded series. Later samples do not modify it.
 func (r *Recorder) Curves(limits Values) Curves {
-	out := Curves{StepSeconds: max(r.step, finest).Seconds(), Times: []time.Time{}, Marks: append([]Mark{}, r.marks.all...)}
+	out := Curves{StepSeconds: max(r.step, minStep).Seconds(), Times: []time.Time{}, Marks: append([]Mark{}, r.marks.all...)}
 	out.segments, out.limits = r.copySegments(), limits
 	out.Latest, out.Recent = r.recent.latest, slices.Clone(r.recent.points)
 	for _, p := range r.points {
@@ -62,31 +62,30 @@ func (r *Recorder) Curves(limits Values) Curves {
 	for _, name := range Names() {
 		s := Series{Name: name, Values: make([]*float64, len(r.points))}
 		for i, p := range r.points {
-			s.Values[i] = pointer(p.values, name)
+			s.Values[i] = lookupOrNil(p.values, name)
 		}
-		s.Limit, s.Worst = pointer(limits, name), pointer(r.worst, name)
+		s.Limit, s.Worst = lookupOrNil(limits, name), lookupOrNil(r.worst, name)
 		out.Series = append(out.Series, s)
 	}
 	return out
 }
 
-func pointer[K comparable, V any](m map[K]V, key K) *V {
+func lookupOrNil[K comparable, V any](m map[K]V, key K) *V {
 	if v, ok := m[key]; ok {
 		return &v
 	}
 	return nil
 }
 
-// Load makes the recorder that kept these curves as JSON. Series that this
-// program does not know are left out. An error: it is no such thing, and the
-// zero Recorder begins anew.
-func Load(kept []byte) (Recorder, error) {
+// Load restores a Recorder from saved JSON, skipping unknown series. If the data is invalid, it
+// returns an error and the zero Recorder, which starts a new history.
+func Load(data []byte) (Recorder, error) {
 	var c stored
-	if err := json.Unmarshal(kept, &c); err != nil {
+	if err := json.Unmarshal(data, &c); err != nil {
 		return Recorder{}, fmt.Errorf("read the saved chart history: %w", err)
 	}
-	sized := len(c.Times) > 0 && len(c.Times) <= Most && len(c.Marks) <= Most && c.StepSeconds >= finest.Seconds() && c.StepSeconds < 1e9
-	if !sized || c.Until == nil || !slices.IsSortedFunc(c.Times, time.Time.Compare) {
+	inBounds := len(c.Times) > 0 && len(c.Times) <= Most && len(c.Marks) <= Most && c.StepSeconds >= minStep.Seconds() && c.StepSeconds < 1e9
+	if !inBounds || c.Until == nil || !slices.IsSortedFunc(c.Times, time.Time.Compare) {
 		return Recorder{}, errors.New("read the saved chart history: it is inconsistent")
 	}
 	r := Recorder{segment: segment{step: time.Duration(c.StepSeconds * float64(time.Second)), from: c.Began, until: *c.Until}, worst: map[Name]Moment{}, marks: marks{all: c.Marks}}

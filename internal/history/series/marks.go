@@ -5,30 +5,31 @@ import (
 	"time"
 )
 
-// Kind is what a mark stands for.
+// Kind is the type of event that a mark represents.
 type Kind string
 
 const (
-	Restart Kind = "restart" // of a node, by us
-	Drill   Kind = "drill"   // a failover on purpose, when it was measured
-	Started Kind = "service" // this service began; before it nobody looked
+	Restart Kind = "restart" // migrator restarted a node
+	Drill   Kind = "drill"   // a failover drill, at the time of its measurement
+	Started Kind = "service" // the service started; nothing was observed while it was down
 )
 
-// Mark is something that happened, to be seen beside the curves.
+// Mark is an event annotation on the charts.
 type Mark struct {
 	At    time.Time `json:"at"`
 	Kind  Kind      `json:"kind"`
-	Node  *int32    `json:"node"`  // null where it is of none or of several
-	Count int       `json:"count"` // how many of them this mark stands for
+	Node  *int32    `json:"node"`  // null unless the mark applies to exactly one node
+	Count int       `json:"count"` // number of events merged into this mark
 }
 
-func (m Mark) is(other Mark) bool {
+func (m Mark) isDuplicateOf(other Mark) bool {
 	return m.Kind == other.Kind && m.At.Equal(other.At) && m.Node != nil && other.Node != nil && *m.Node == *other.Node
 }
 
-// marks are few, too: those of a kind that lie close together become one.
+// marks is a bounded list. When it overflows, marks of the same kind that are close in time are
+// merged.
 type marks struct {
-	step time.Duration // within which they do; zero: none did yet
+	step time.Duration // merge interval; zero until the first merge
 	all  []Mark
 }
 
@@ -36,30 +37,30 @@ func (m *marks) add(more []Mark) {
 	if len(more) == 0 {
 		return
 	}
-	m.all = slices.Clone(m.all) // the old ones may be read by others
+	m.all = slices.Clone(m.all) // copy on write, because readers may share the old slice
 	for _, mark := range more {
 		mark.At, mark.Count = mark.At.UTC(), max(mark.Count, 1)
-		if !slices.ContainsFunc(m.all, mark.is) { // told twice: it came just as the last sample was taken
+		if !slices.ContainsFunc(m.all, mark.isDuplicateOf) { // an event at the exact time of the last sample is reported twice
 			m.all = append(m.all, mark)
 		}
 	}
 	slices.SortStableFunc(m.all, func(a, b Mark) int { return a.At.Compare(b.At) })
 	for len(m.all) > Most {
-		m.step = max(2*m.step, finest)
+		m.step = max(2*m.step, minStep)
 		m.all = Joined(m.all, m.step)
 	}
 }
 
-// Joined makes one mark of those of a kind within each span of time.
+// Joined merges the marks of the same kind within each interval of length span.
 func Joined(all []Mark, span time.Duration) []Mark {
-	type place struct {
+	type bucket struct {
 		kind Kind
 		at   time.Time
 	}
-	at := map[place]int{}
+	at := map[bucket]int{}
 	var out []Mark
 	for _, m := range all {
-		p := place{m.Kind, m.At.Truncate(span)}
+		p := bucket{m.Kind, m.At.Truncate(span)}
 		i, ok := at[p]
 		if !ok {
 			at[p] = len(out)

@@ -21,5 +21,5 @@ func (r *recent) add(s Sample) {
 		r.at, r.points = at, append(r.points[max(len(r.points)-recentPoints+1, 0):], nil)
 	}
 	last := &r.points[len(r.points)-1]
-	*last = last.worst(s.Values)
+	*last = last.mergeWorst(s.Values)
 }

@@ -13,7 +13,7 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// Input is what a sample is taken of: what the loop knew as it published.
+// Input is the source of a sample: the state of the control loop when it published its status.
 type Input struct {
 	Snapshot    *facts.Snapshot
 	Controllers []cluster.Node
@@ -21,67 +21,67 @@ type Input struct {
 	Clock       phases.Clock
 	Judgement   gates.Judgement
 	Memory      gates.Memory
-	Client      bool      // our own client runs
-	Before      time.Time // when its figures of the last sample were read
+	Client      bool      // the canary is running
+	Before      time.Time // when the canary statistics for the previous sample were read
 	Now         time.Time
 }
 
-// Limits are the values above which the migration holds or a drill has failed.
+// Limits returns the thresholds above which the migration is blocked or a drill fails.
 func Limits(maxUnavailable time.Duration) Values {
-	return Values{Write: ms(gates.WriteLimit(maxUnavailable)), MetadataWrite: ms(maxUnavailable), Behind: gates.DualWriteLagLimit}
+	return Values{Write: toMillis(gates.WriteLimit(maxUnavailable)), MetadataWrite: toMillis(maxUnavailable), Behind: gates.DualWriteLagLimit}
 }
 
-// Take reads the figures of one look. Marks are those from since on.
-func Take(l Input, since time.Time) Sample {
-	out := Sample{At: l.Now, Plan: PlanOf(l.State), Values: Values{}, Marks: Marks(l.State, since)}
-	if c, ok := l.Snapshot.CanaryStats.Get(); ok && l.Client {
-		out.Values[Write] = ms(facts.LongestWait(c.Waits, c.Stall, l.Before))
-		out.Values[MetadataWrite] = ms(facts.LongestWait(c.MetadataWaits, c.MetadataStall, l.Before))
+// Take computes the sample for one poll. It includes the marks at or after since.
+func Take(in Input, since time.Time) Sample {
+	out := Sample{At: in.Now, Plan: PlanOf(in.State), Values: Values{}, Marks: Marks(in.State, since)}
+	if c, ok := in.Snapshot.CanaryStats.Get(); ok && in.Client {
+		out.Values[Write] = toMillis(facts.LongestWait(c.Waits, c.Stall, in.Before))
+		out.Values[MetadataWrite] = toMillis(facts.LongestWait(c.MetadataWaits, c.MetadataStall, in.Before))
 	}
-	if behind, ok := zooKeeperBehind(l); ok {
+	if behind, ok := zooKeeperLag(in); ok {
 		out.Values[Behind] = float64(behind)
 	}
-	if partitions, ok := l.Snapshot.Partitions().Get(); ok {
-		short, offline := 0, 0
+	if partitions, ok := in.Snapshot.Partitions().Get(); ok {
+		underReplicated, offline := 0, 0
 		for i := range partitions {
 			if len(partitions[i].ISR) < len(partitions[i].Replicas) {
-				short++
+				underReplicated++
 			}
 			if !partitions[i].HasLeader {
 				offline++
 			}
 		}
-		out.Values[OutOfSync], out.Values[Offline] = float64(short), float64(offline)
+		out.Values[OutOfSync], out.Values[Offline] = float64(underReplicated), float64(offline)
 	}
-	if stands, known := l.Clock.Stands(l.State, l.Now); known {
+	if paused, known := in.Clock.Stands(in.State, in.Now); known {
 		out.Values[SoakStopped] = 0
-		if stands {
+		if paused {
 			out.Values[SoakStopped] = 1
 		}
 	}
-	switch parity, _ := l.Judgement.Verdict(gates.Parity); parity.Result {
+	switch parity, _ := in.Judgement.Verdict(gates.Parity); parity.Result {
 	case gates.Pass:
 		out.Values[Differences] = 0
 	case gates.Fail:
-		out.Values[Differences] = float64(l.Memory.Differing())
-	case gates.Unknown: // one that was seen once may be on its way to the other store
+		out.Values[Differences] = float64(in.Memory.Differing())
+	case gates.Unknown: // a difference seen only once may be a write that is still propagating
 	}
 	return out
 }
 
-// zooKeeperBehind is known only while Kafka writes to both: afterwards /migration
-// stays as it is for ever.
-func zooKeeperBehind(l Input) (int64, bool) {
-	log, okLog := l.Snapshot.Log.Get()
-	z, okZ := l.Snapshot.Migration.Get()
-	leader, ok := l.Snapshot.Leader(l.Controllers).Get()
+// zooKeeperLag returns how many metadata records ZooKeeper is behind. The lag is defined only
+// during dual writes, because Kafka stops updating /migration afterward.
+func zooKeeperLag(in Input) (int64, bool) {
+	log, okLog := in.Snapshot.Log.Get()
+	z, okZ := in.Snapshot.Migration.Get()
+	leader, ok := in.Snapshot.Leader(in.Controllers).Get()
 	if !okLog || !okZ || !ok || log.Image.State != cluster.StateMigration {
 		return 0, false
 	}
 	return z.Behind(leader.HighWatermark)
 }
 
-// Marks are the restarts and drills that were journalled at a moment or later.
+// Marks returns the restarts and drills that were journaled at or after since.
 func Marks(s record.State, since time.Time) []Mark {
 	var out []Mark
 	for id, at := range s.Restarts {
@@ -98,8 +98,8 @@ func Marks(s record.State, since time.Time) []Mark {
 	return out
 }
 
-// ms has one decimal: more is noise.
-func ms(d time.Duration) float64 { return math.Round(float64(d.Microseconds())/100) / 10 }
+// toMillis converts d to milliseconds with one decimal place. More precision would be noise.
+func toMillis(d time.Duration) float64 { return math.Round(float64(d.Microseconds())/100) / 10 }
 
 // PlanOf names the running plan; it is empty between plans.
 func PlanOf(s record.State) string {

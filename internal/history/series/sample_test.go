@@ -13,10 +13,11 @@ import (
 	"migrator/internal/phases/record"
 )
 
-func known[T any](v T) facts.Fact[T] { return facts.Known(v, "test", begin) }
+func known[T any](v T) facts.Fact[T] { return facts.Known(v, "test", startTime) }
 
-// inDualWrite: our client waits for 20 ms now; three waits have ended.
-func inDualWrite() Input {
+// dualWriteInput returns an Input in which the canary has three completed waits and a current stall
+// of 20 ms.
+func dualWriteInput() Input {
 	offset := int64(90)
 	s := &facts.Snapshot{
 		Log:       known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StateMigration}}),
@@ -25,42 +26,42 @@ func inDualWrite() Input {
 		CanaryStats: known(facts.Canary{Stall: 20 * time.Millisecond, MetadataStall: time.Second, Waits: []facts.Wait{
 			{End: after(-time.Minute), Took: time.Hour}, {End: after(time.Second), Took: 700 * time.Millisecond}, {End: after(2 * time.Second), Took: 30 * time.Millisecond}}}),
 	}
-	return Input{Snapshot: s, Controllers: []cluster.Node{{ID: 3001, Role: cluster.Controller}}, Client: true, Before: begin, Now: after(3 * time.Second),
+	return Input{Snapshot: s, Controllers: []cluster.Node{{ID: 3001, Role: cluster.Controller}}, Client: true, Before: startTime, Now: after(3 * time.Second),
 		Judgement: gates.Judgement{Verdicts: []gates.Judged{{Verdict: gates.Verdict{Gate: gates.Parity, Result: gates.Pass}}}}}
 }
 
-func TestASampleTellsWhatIsKnown(t *testing.T) {
+func TestTake_IncludesOnlyKnownValues(t *testing.T) {
 	for name, row := range map[string]struct {
 		change func(*Input)
 		want   Values
 	}{
 		"the longest wait since the sample before": {func(*Input) {}, Values{Write: 700, MetadataWrite: 1000, Behind: 10, Differences: 0, OutOfSync: 0, Offline: 0}},
-		"a stall that lasts": {func(l *Input) {
-			l.Snapshot.CanaryStats = known(facts.Canary{Stall: 9 * time.Second})
+		"a stall that lasts": {func(in *Input) {
+			in.Snapshot.CanaryStats = known(facts.Canary{Stall: 9 * time.Second})
 		}, Values{Write: 9000, MetadataWrite: 0, Behind: 10, Differences: 0, OutOfSync: 0, Offline: 0}},
-		"a client that was stopped waits for nothing": {func(l *Input) { l.Client = false }, Values{Behind: 10, Differences: 0, OutOfSync: 0, Offline: 0}},
-		"after the end /migration stays behind for ever": {func(l *Input) {
-			l.Snapshot.Log = known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StatePostMigration}})
+		"a client that was stopped waits for nothing": {func(in *Input) { in.Client = false }, Values{Behind: 10, Differences: 0, OutOfSync: 0, Offline: 0}},
+		"after the end /migration stays behind for ever": {func(in *Input) {
+			in.Snapshot.Log = known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StatePostMigration}})
 		}, Values{Write: 700, MetadataWrite: 1000, Differences: 0, OutOfSync: 0, Offline: 0}},
-		"a partition that lacks a replica": {func(l *Input) {
-			l.Snapshot.Log = known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StateMigration, Topics: map[string]kraftlog.Topic{
+		"a partition that lacks a replica": {func(in *Input) {
+			in.Snapshot.Log = known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StateMigration, Topics: map[string]kraftlog.Topic{
 				"a": {Partitions: map[int32]kraftlog.Partition{0: {Replicas: []int32{1, 2}, ISR: []int32{1}}, 1: {Replicas: []int32{1, 2}, ISR: []int32{1, 2}}}}}}})
 		}, Values{Write: 700, MetadataWrite: 1000, Behind: 10, Differences: 0, OutOfSync: 1, Offline: 2}},
-		"nothing was read": {func(l *Input) { l.Snapshot, l.Judgement = &facts.Snapshot{}, gates.Judgement{} }, Values{}},
+		"nothing was read": {func(in *Input) { in.Snapshot, in.Judgement = &facts.Snapshot{}, gates.Judgement{} }, Values{}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := inDualWrite()
-			row.change(&l)
-			if diff := cmp.Diff(row.want, Take(l, begin).Values); diff != "" {
+			in := dualWriteInput()
+			row.change(&in)
+			if diff := cmp.Diff(row.want, Take(in, startTime).Values); diff != "" {
 				t.Errorf("(-want +got)\n%s", diff)
 			}
 		})
 	}
 }
 
-// What is journalled at the very moment of a sample belongs to it or to the next one.
-func TestWhatHappenedIsMarkedOnce(t *testing.T) {
-	s := record.State{Restarts: map[int32]time.Time{1: begin, 2: after(time.Second), 3: after(2 * time.Second)}, Drills: []facts.Drill{{Node: 3001, At: after(3 * time.Second)}}}
+// An event journaled at the exact time of a sample may appear in that sample or the next.
+func TestMarks_AreDeduplicated(t *testing.T) {
+	s := record.State{Restarts: map[int32]time.Time{1: startTime, 2: after(time.Second), 3: after(2 * time.Second)}, Drills: []facts.Drill{{Node: 3001, At: after(3 * time.Second)}}}
 	var r Recorder
 	r.See(Sample{At: after(time.Second)})
 	for range 3 {

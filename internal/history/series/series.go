@@ -8,34 +8,33 @@ import (
 )
 
 const (
-	// Most is how many points a series has, and how many marks there are.
+	// Most is the maximum number of points in a series, and of marks.
 	Most = 240
-	// finest is the time that one point covers at first.
-	finest = time.Second
+	// minStep is the interval that one point covers before downsampling.
+	minStep = time.Second
 )
 
-// Name is what a series measures. Of all of them more is worse.
+// Name identifies a metric. Higher values are worse for all metrics.
 type Name string
 
 const (
-	Write         Name = "write_ms"          // longest wait for an acknowledged write of our own client
-	MetadataWrite Name = "metadata_write_ms" // the same of its metadata writes
-	Behind        Name = "zookeeper_behind"  // records of the metadata log that ZooKeeper does not have yet
-	OutOfSync     Name = "out_of_sync"       // partitions that lack a replica in their ISR
-	SoakStopped   Name = "soak_stopped"      // 1 while the soak clock stands, 0 while it runs
+	Write         Name = "write_ms"          // the canary's longest wait for an acknowledged write
+	MetadataWrite Name = "metadata_write_ms" // the canary's longest wait for a metadata write
+	Behind        Name = "zookeeper_behind"  // metadata records not yet written to ZooKeeper
+	OutOfSync     Name = "out_of_sync"       // under-replicated partitions
+	SoakStopped   Name = "soak_stopped"      // 1 while the soak clock is paused, 0 while it runs
 	Differences   Name = "differences"       // between ZooKeeper and the metadata log
 	Offline       Name = "offline"           // partitions without a leader; only in the recent values
 )
 
-// Names are all series in the order they are shown.
+// Names returns the charted series in display order.
 func Names() []Name { return []Name{Write, MetadataWrite, Behind, OutOfSync, SoakStopped, Differences} }
 
-// Values are figures by series. What is not known is absent.
+// Values maps metrics to their values. Unknown values are absent.
 type Values map[Name]float64
 
-// worst takes of each series the worse of two neighbours: a mean would hide the moment
-// that matters.
-func (v Values) worst(other Values) Values {
+// mergeWorst returns the higher value of each metric in v and other. A mean would hide spikes.
+func (v Values) mergeWorst(other Values) Values {
 	out := maps.Clone(v)
 	if out == nil {
 		out = Values{}
@@ -48,7 +47,7 @@ func (v Values) worst(other Values) Values {
 	return out
 }
 
-// Sample is what was seen at one moment, and what happened since the one before.
+// Sample contains the values at one time, and the events since the previous sample.
 type Sample struct {
 	At     time.Time
 	Plan   string // the running plan, if any
@@ -56,15 +55,15 @@ type Sample struct {
 	Marks  []Mark
 }
 
-// point is the worst of a span of time.
+// point contains the worst values of an interval.
 type point struct {
-	at     time.Time // its begin
+	at     time.Time // start of the interval
 	values Values
 }
 
-// Recorder folds samples into series. The zero Recorder has seen nothing.
+// Recorder aggregates samples into series. The zero value is an empty Recorder.
 type Recorder struct {
-	segment // the whole migration
+	segment // the overall series
 	hour    segment
 	plans   []segment
 	worst   map[Name]Moment
@@ -72,22 +71,22 @@ type Recorder struct {
 	recent  recent
 }
 
-// Until is the time of the newest sample; zero: there is none.
+// Until returns the time of the newest sample, or the zero time if there is none.
 func (r *Recorder) Until() time.Time { return r.until }
 
-// See takes a sample in.
+// See records a sample.
 func (r *Recorder) See(s Sample) {
 	r.recent.add(s)
 	if r.worst == nil {
 		r.worst, r.from = map[Name]Moment{}, s.At
 	}
-	r.noteWorst(s.At, s.Values)
-	r.see(s, Most)
-	r.seeDetail(s)
+	r.updateWorst(s.At, s.Values)
+	r.addSample(s, Most)
+	r.addDetailSample(s)
 	r.marks.add(s.Marks)
 }
 
-func (r *Recorder) noteWorst(at time.Time, values Values) {
+func (r *Recorder) updateWorst(at time.Time, values Values) {
 	for name, v := range values {
 		if old, ok := r.worst[name]; !ok || v > old.Value {
 			r.worst[name] = Moment{At: at.UTC(), Value: v}

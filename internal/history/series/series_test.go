@@ -9,16 +9,16 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
-var begin = time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
+var startTime = time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
 
-func after(d time.Duration) time.Time { return begin.Add(d) }
+func after(d time.Duration) time.Time { return startTime.Add(d) }
 
-// week is seven days of samples each five seconds: quiet but for one moment.
-func week(worst time.Duration) *Recorder {
+// recordWeek records a sample every five seconds for seven days, with a single spike.
+func recordWeek(spikeAt time.Duration) *Recorder {
 	r := &Recorder{}
 	for d := time.Duration(0); d < 7*24*time.Hour; d += 5 * time.Second {
 		v := Values{Write: 3, OutOfSync: 0}
-		if d == worst {
+		if d == spikeAt {
 			v[Write] = 12_000
 		}
 		r.See(Sample{At: after(d), Values: v})
@@ -26,9 +26,9 @@ func week(worst time.Duration) *Recorder {
 	return r
 }
 
-func TestAWeekStaysSmallAndShowsItsWorstMoment(t *testing.T) {
+func TestRecorder_DownsamplingKeepsSpike(t *testing.T) {
 	moment := 100*time.Hour + 5*time.Second
-	c := week(moment).Curves(nil)
+	c := recordWeek(moment).Curves(nil)
 	if n := len(c.Times); n > Most || n < Most/2 {
 		t.Errorf("%d points of %v s", n, c.StepSeconds)
 	}
@@ -51,28 +51,28 @@ func TestAWeekStaysSmallAndShowsItsWorstMoment(t *testing.T) {
 	}
 }
 
-func TestARestartGoesOnWithWhatWasKept(t *testing.T) {
-	r, limits := week(time.Hour), Values{Write: 15_000}
+func TestLoad_ResumesRecording(t *testing.T) {
+	r, limits := recordWeek(time.Hour), Values{Write: 15_000}
 	node := int32(2)
 	r.See(Sample{At: after(8 * 24 * time.Hour), Marks: []Mark{{At: after(time.Minute), Kind: Restart, Node: &node}}})
-	kept, err := json.Marshal(r.Curves(limits))
+	saved, err := json.Marshal(r.Curves(limits))
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := Load(kept)
+	restored, err := Load(saved)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, of := range []*Recorder{r, &again} {
-		of.See(Sample{At: after(9 * 24 * time.Hour), Values: Values{Write: 4, Differences: 1}, Marks: []Mark{{At: after(9 * 24 * time.Hour), Kind: Started}}})
+	for _, recorder := range []*Recorder{r, &restored} {
+		recorder.See(Sample{At: after(9 * 24 * time.Hour), Values: Values{Write: 4, Differences: 1}, Marks: []Mark{{At: after(9 * 24 * time.Hour), Kind: Started}}})
 	}
-	if diff := cmp.Diff(r.Curves(limits), again.Curves(limits), cmpopts.IgnoreFields(Curves{}, "Recent", "segments", "limits")); diff != "" {
+	if diff := cmp.Diff(r.Curves(limits), restored.Curves(limits), cmpopts.IgnoreFields(Curves{}, "Recent", "segments", "limits")); diff != "" {
 		t.Errorf("without and with a restart (-without +with):\n%s", diff)
 	}
 }
 
-func TestWhatIsNoSeriesIsRefused(t *testing.T) {
-	for name, kept := range map[string]string{
+func TestLoad_RejectsInvalidData(t *testing.T) {
+	for name, saved := range map[string]string{
 		"an empty file":        ``,
 		"half a file":          `{"times":["2027-01-02T03:04:05Z"`,
 		"another document":     `{"migrations":[]}`,
@@ -81,7 +81,7 @@ func TestWhatIsNoSeriesIsRefused(t *testing.T) {
 		"times out of order":   `{"until":"2027-01-02T03:04:05Z","step_seconds":1,"times":["2027-01-02T03:04:05Z","2026-01-02T03:04:05Z"],"series":[]}`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			if r, err := Load([]byte(kept)); err == nil {
+			if r, err := Load([]byte(saved)); err == nil {
 				t.Errorf("taken for %+v", r)
 			}
 		})
@@ -89,7 +89,7 @@ func TestWhatIsNoSeriesIsRefused(t *testing.T) {
 }
 
 // A thousand brokers are restarted several times.
-func TestMarksStayFewAndNoneIsForgotten(t *testing.T) {
+func TestMarks_MergingPreservesCount(t *testing.T) {
 	var r Recorder
 	for i := range 5000 {
 		id := int32(i % 1000)
@@ -108,14 +108,14 @@ func TestMarksStayFewAndNoneIsForgotten(t *testing.T) {
 	}
 }
 
-func TestAClockPutBackLosesNoWorstMoment(t *testing.T) {
+func TestRecorder_KeepsSpikeWhenClockMovesBack(t *testing.T) {
 	var r Recorder
 	for i, v := range []float64{1, 9, 2} {
 		r.See(Sample{At: after(time.Duration(i) * time.Hour), Values: Values{Write: v}})
 	}
 	r.See(Sample{At: after(time.Minute), Values: Values{Write: 3}})
 	c := r.Curves(nil)
-	if want := []time.Time{begin, after(time.Minute)}; !cmp.Equal(c.Times, want) || *c.Of(Write).Values[1] != 9 {
+	if want := []time.Time{startTime, after(time.Minute)}; !cmp.Equal(c.Times, want) || *c.Of(Write).Values[1] != 9 {
 		t.Errorf("times %v, values %v", c.Times, c.Of(Write).Values)
 	}
 }

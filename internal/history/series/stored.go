@@ -20,7 +20,7 @@ type storedSegment struct {
 	Values map[Name][]*float64 `json:"values"`
 }
 
-// Encode returns what Load reads.
+// Encode returns the JSON that Load reads.
 func (c Curves) Encode() ([]byte, error) {
 	out := stored{Curves: c, Began: c.segments[0].from}
 	for _, g := range c.segments[1:] {
@@ -28,7 +28,7 @@ func (c Curves) Encode() ([]byte, error) {
 		for _, p := range g.points {
 			s.Times = append(s.Times, p.at.Unix())
 			for _, name := range Names() {
-				s.Values[name] = append(s.Values[name], pointer(p.values, name))
+				s.Values[name] = append(s.Values[name], lookupOrNil(p.values, name))
 			}
 		}
 		out.Segments = append(out.Segments, s)

@@ -18,211 +18,211 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// End is how an act ended.
+// End is the outcome of an event.
 type End string
 
 const (
-	Said    End = "" // something that has no end: a word, a change that was seen
+	Said    End = "" // an event without an outcome, such as a user command or an observed change
 	Running End = "running"
 	Done    End = "done"
 	Failed  End = "failed"
 	Warned  End = "warning"
 )
 
-// Event is one line.
+// Event is one line of the audit history.
 type Event struct {
 	At     time.Time
-	Seq    uint64 // the first journal entry of it
-	Who    string // the person; empty: migrator
+	Seq    uint64 // the event's first journal entry
+	Who    string // the user; empty for migrator
 	Text   string
-	Detail string // how long its parts took
+	Detail string // durations of the step's actions
 	End    End
-	Why    string // of a failure, or as the person gave it
+	Why    string // the cause of a failure, or the reason that the user gave
 	Nodes  []int32
 
-	Phase     cluster.Phase // that the cluster entered; empty for other events
+	Phase     cluster.Phase // the phase that the cluster entered; empty for other events
 	Incident  bool          // a condition was raised or cleared
 	SoakClock bool          // the soak started, paused, resumed, was reset or ended
 }
 
-// builder folds entries into acts.
+// builder replays journal entries into events.
 type builder struct {
-	acts      []Event
-	plan      plan.Plan
-	open      *step
-	suspended *builder // plan and open, during a plan for one broker
-	pause     string   // why the soak clock stood
+	events      []Event
+	plan        plan.Plan
+	open        *step
+	suspended   *builder // saves plan and open while a single-broker plan runs
+	pauseReason string   // why the soak clock is paused
 }
 
-// List tells the entries, oldest first.
+// List converts journal entries to events, oldest first.
 func List(events []record.Event) []Event {
 	t := &builder{}
 	for _, e := range events {
-		if e.Body.Retried == nil { // entries of earlier releases have neither
+		if e.Body.Retried == nil { // entries from earlier releases lack Retried and Plan
 			e.Body.Retried = &record.Retried{}
 		}
 		if e.Body.Plan == nil {
 			e.Body.Plan = &record.PlanRef{}
 		}
-		t.take(e)
-		if was := t.suspended; was != nil && (e.Kind == record.KindPlanDone || e.Kind == record.KindPlanVoid) {
-			t.plan, t.open, t.suspended = was.plan, was.open, nil
+		t.applyEntry(e)
+		if saved := t.suspended; saved != nil && (e.Kind == record.KindPlanDone || e.Kind == record.KindPlanVoid) {
+			t.plan, t.open, t.suspended = saved.plan, saved.open, nil
 		}
 	}
-	return t.acts
+	return t.events
 }
 
-// service is the actor of what nobody asked for.
-const service = "migrator"
+// serviceActor is the actor of entries that no user requested.
+const serviceActor = "migrator"
 
-func (t *builder) say(e record.Event, end End, why, format string, args ...any) {
-	a := Event{At: e.Time, Seq: e.Seq, Text: fmt.Sprintf(format, args...), End: end, Why: sanitize.Line(why)}
+func (t *builder) addEvent(e record.Event, end End, reason, format string, args ...any) {
+	a := Event{At: e.Time, Seq: e.Seq, Text: fmt.Sprintf(format, args...), End: end, Why: sanitize.Line(reason)}
 	if a.SoakClock = e.Kind == record.KindSoak || e.Kind == record.KindSoakClock; e.Kind == record.KindMoved {
 		a.Phase = e.Body.Moved.To
 	}
-	if e.Actor != service {
+	if e.Actor != serviceActor {
 		a.Who = e.Actor
 	}
-	t.acts = append(t.acts, a)
+	t.events = append(t.events, a)
 }
 
-func (t *builder) take(e record.Event) {
+func (t *builder) applyEntry(e record.Event) {
 	b := e.Body
 	switch e.Kind {
 	case record.KindBound:
-		t.say(e, Said, "", "started to observe the cluster %s", b.Bound.ClusterID)
+		t.addEvent(e, Said, "", "started to observe the cluster %s", b.Bound.ClusterID)
 	case record.KindAdopted:
-		t.say(e, Said, "", "adopted the cluster in its current state")
+		t.addEvent(e, Said, "", "adopted the cluster in its current state")
 	case record.KindMoved:
-		t.say(e, Said, b.Moved.Why, "the cluster is in phase %s", b.Moved.To)
+		t.addEvent(e, Said, b.Moved.Why, "the cluster is in phase %s", b.Moved.To)
 	case record.KindApproved:
 		if t.suspended = nil; b.Approved.Plan.Member != nil {
 			t.suspended, t.open = &builder{plan: t.plan, open: t.open}, nil
 		}
 		t.plan = b.Approved.Plan
-		t.say(e, Said, "", "approved %q (digest %.8s)", catalog.Title(t.plan.Called()), t.plan.Digest)
+		t.addEvent(e, Said, "", "approved %q (digest %.8s)", catalog.Title(t.plan.Called()), t.plan.Digest)
 	case record.KindOpened, record.KindIntent, record.KindOutcome, record.KindStepDone:
 		t.step(e)
 	case record.KindPlanDone:
 		if t.plan.CleansUp() {
-			t.say(e, Done, "", "The cleanup after %q is complete", catalog.Title(t.plan.Called()))
+			t.addEvent(e, Done, "", "The cleanup after %q is complete", catalog.Title(t.plan.Called()))
 			break
 		}
-		t.say(e, Done, "", "%q is complete", catalog.Title(t.plan.Called()))
+		t.addEvent(e, Done, "", "%q is complete", catalog.Title(t.plan.Called()))
 	case record.KindPlanVoid:
-		t.stop("")
-		t.say(e, Failed, b.Plan.Why, "%q was canceled", catalog.Title(t.plan.Called()))
+		t.failStep("")
+		t.addEvent(e, Failed, b.Plan.Why, "%q was canceled", catalog.Title(t.plan.Called()))
 	case record.KindBlocked:
-		t.blocked(e)
+		t.addBlocked(e)
 	case record.KindRaised, record.KindCleared:
 		t.condition(e)
 	case record.KindDrill:
-		t.say(e, endOf(b.Drill.Passed), b.Drill.Why, "%s", drill(*b.Drill))
+		t.addEvent(e, endOf(b.Drill.Passed), b.Drill.Why, "%s", describeDrill(*b.Drill))
 	case record.KindSoak:
-		t.soak(e)
+		t.addSoak(e)
 	case record.KindSoakClock:
-		t.clock(e)
+		t.addSoakClock(e)
 	default:
-		t.word(e)
+		t.addNotice(e)
 	}
 }
 
-// word tells what a person said, or what ended by itself.
-func (t *builder) word(e record.Event) {
+// addNotice adds the event for a user command or an automatic state change.
+func (t *builder) addNotice(e record.Event) {
 	b := e.Body
 	switch e.Kind {
 	case record.KindListed:
-		t.say(e, Said, "", "broker %d is listed in migrations.yaml, but has not been added", *b.Listed)
+		t.addEvent(e, Said, "", "broker %d is listed in migrations.yaml, but has not been added", *b.Listed)
 	case record.KindRepair:
-		t.say(e, Said, "", "%s", describeRepair(e.Actor, *b.Repair))
+		t.addEvent(e, Said, "", "%s", describeRepair(e.Actor, *b.Repair))
 	case record.KindLifted:
-		t.say(e, Said, "", "the blocking condition has cleared; continuing")
+		t.addEvent(e, Said, "", "the blocking condition has cleared; continuing")
 	case record.KindRetried:
-		t.say(e, Said, b.Retried.Why, "retried the step")
+		t.addEvent(e, Said, b.Retried.Why, "retried the step")
 	case record.KindPaused:
-		t.say(e, Said, map[bool]string{true: "with its wave or the whole fleet"}[b.Fleet], "paused")
+		t.addEvent(e, Said, map[bool]string{true: "with its wave or the whole fleet"}[b.Fleet], "paused")
 	case record.KindResumed:
-		t.say(e, Said, "", "resumed")
+		t.addEvent(e, Said, "", "resumed")
 	case record.KindAccepted:
-		t.say(e, Said, b.Accepted.Reason, "%s", accepted(*b.Accepted))
+		t.addEvent(e, Said, b.Accepted.Reason, "%s", describeAccepted(*b.Accepted))
 	case record.KindRelisted:
-		t.say(e, Said, "", "the properties file of node %d lists the new controllers", b.Relisted.Node)
+		t.addEvent(e, Said, "", "the properties file of node %d lists the new controllers", b.Relisted.Node)
 	case record.KindReturned:
-		t.say(e, Said, "", "broker %d, which was accepted as lost, is running again", b.Returned.Node)
+		t.addEvent(e, Said, "", "broker %d, which was accepted as lost, is running again", b.Returned.Node)
 	case record.KindOnward:
-		t.say(e, Done, "", "the migration is finalized; the upgrade plans follow")
+		t.addEvent(e, Done, "", "the migration is finalized; the upgrade plans follow")
 	case record.KindSkipped:
-		t.say(e, Said, "", "skipped %q", catalog.Title(b.Plan.Of))
+		t.addEvent(e, Said, "", "skipped %q", catalog.Title(b.Plan.Of))
 	case record.KindFinished:
-		t.say(e, Done, "", "the migration is finished")
+		t.addEvent(e, Done, "", "the migration is finished")
 	case record.KindAgreed:
-		t.say(e, Said, "", "gave the first of two approvals for %q (digest %.8s)", catalog.Title(b.Agreed.Plan), b.Agreed.Digest)
+		t.addEvent(e, Said, "", "gave the first of two approvals for %q (digest %.8s)", catalog.Title(b.Agreed.Plan), b.Agreed.Digest)
 	case record.KindLapsed:
 		if b.Lapsed.Withdrawn() {
-			t.say(e, Said, "", "withdrew the first approval")
+			t.addEvent(e, Said, "", "withdrew the first approval")
 			return
 		}
-		t.say(e, Said, "the plan has changed", "the first approval is no longer valid")
+		t.addEvent(e, Said, "the plan has changed", "the first approval is no longer valid")
 	case record.KindScheduled:
-		t.say(e, Said, "", "approved %q for a later start (digest %.8s)", catalog.Title(b.Scheduled.Plan), b.Scheduled.Digest)
+		t.addEvent(e, Said, "", "approved %q for a later start (digest %.8s)", catalog.Title(b.Scheduled.Plan), b.Scheduled.Digest)
 	case record.KindUnscheduled:
-		t.say(e, Said, b.Unscheduled.Why, "canceled the scheduled start of %q", catalog.Title(b.Unscheduled.Plan))
+		t.addEvent(e, Said, b.Unscheduled.Why, "canceled the scheduled start of %q", catalog.Title(b.Unscheduled.Plan))
 	case record.KindRehearsed:
-		t.say(e, Said, "", "registered a successful rehearsal")
-	default: // figures of our own client stand on the page of the proof
+		t.addEvent(e, Said, "", "registered a successful rehearsal")
+	default: // canary statistics are shown with the soak results
 	}
 }
 
-// blocked ends the open step, or tells of what holds everything.
-func (t *builder) blocked(e record.Event) {
+// addBlocked marks the open step as failed, or adds a separate event if no step is open.
+func (t *builder) addBlocked(e record.Event) {
 	b := e.Body.Blocked
-	why := b.Why
-	if why == "" {
-		why = b.What
+	reason := b.Why
+	if reason == "" {
+		reason = b.What
 	}
 	if b.Headline != "" {
-		why = strings.TrimSpace(b.Headline + " " + b.Why)
+		reason = strings.TrimSpace(b.Headline + " " + b.Why)
 	}
-	if !t.stop(why) {
-		t.say(e, Failed, why, "stopped")
+	if !t.failStep(reason) {
+		t.addEvent(e, Failed, reason, "stopped")
 	}
 }
 
-func (t *builder) soak(e record.Event) {
+func (t *builder) addSoak(e record.Event) {
 	s := e.Body.Soak
 	switch {
 	case s.Interruption != "":
-		t.say(e, Said, s.PauseReason().String(), "the soak clock is paused")
+		t.addEvent(e, Said, s.PauseReason().String(), "the soak clock is paused")
 	case s.Elapsed >= s.Required:
-		t.say(e, Done, "", "completed a soak of %s", took(s.Elapsed))
+		t.addEvent(e, Done, "", "completed a soak of %s", formatDuration(s.Elapsed))
 	case s.RestartedBecause != "":
-		t.say(e, Said, s.ResetReason().String(), "the soak was reset")
+		t.addEvent(e, Said, s.ResetReason().String(), "the soak was reset")
 	case s.Elapsed == 0:
-		t.say(e, Said, "", "the soak started: %s required", took(s.Required))
+		t.addEvent(e, Said, "", "the soak started: %s required", formatDuration(s.Required))
 	}
-	t.pause = s.PausedBecause
+	t.pauseReason = s.PausedBecause
 }
 
-// clock tells of small entries only that it stands, and that it goes on.
-func (t *builder) clock(e record.Event) {
+// addSoakClock adds an event for a periodic clock entry only if the clock paused or resumed.
+func (t *builder) addSoakClock(e record.Event) {
 	c := e.Body.SoakClock
 	switch {
-	case c.PausedBecause == t.pause:
-	case c.PausedBecause != "" && t.pause == "":
-		t.say(e, Said, c.PausedBy.OrRecorded(c.PausedBecause).String(), "the soak clock is paused")
+	case c.PausedBecause == t.pauseReason:
+	case c.PausedBecause != "" && t.pauseReason == "":
+		t.addEvent(e, Said, c.PausedBy.OrRecorded(c.PausedBecause).String(), "the soak clock is paused")
 	case c.PausedBecause == "":
-		t.say(e, Said, "", "the soak clock has resumed")
+		t.addEvent(e, Said, "", "the soak clock has resumed")
 	}
-	t.pause = c.PausedBecause
+	t.pauseReason = c.PausedBecause
 }
 
-func drill(d facts.Drill) string {
+func describeDrill(d facts.Drill) string {
 	text := fmt.Sprintf("failover drill (%s) on controller %d", d.Kind, d.Node)
 	if d.Baseline {
 		text = "baseline failover of the ZooKeeper-mode controller"
 	}
 	if d.UnavailableMS != nil {
-		text += ", no metadata writes for " + took(time.Duration(*d.UnavailableMS)*time.Millisecond)
+		text += ", no metadata writes for " + formatDuration(time.Duration(*d.UnavailableMS)*time.Millisecond)
 	}
 	return text
 }
@@ -234,17 +234,17 @@ func endOf(ok bool) End {
 	return Failed
 }
 
-func accepted(a record.Accepted) string {
+func describeAccepted(a record.Accepted) string {
 	if len(a.Lost) > 0 {
 		var names []string
 		for _, id := range a.Lost {
 			names = append(names, fmt.Sprintf("broker %d", id))
 		}
-		return "accepted as lost: " + humanize.List(names, named)
+		return "accepted as lost: " + humanize.List(names, maxListedSubjects)
 	}
 	info, _ := gates.Describe(a.Gate)
-	return fmt.Sprintf("overrode a gate for %s: %s", humanize.List(a.Subjects, named), cmp.Or(info.Fault, a.Gate))
+	return fmt.Sprintf("overrode a gate for %s: %s", humanize.List(a.Subjects, maxListedSubjects), cmp.Or(info.Fault, a.Gate))
 }
 
-// named is how many subjects stand in a line.
-const named = 4
+// maxListedSubjects is the number of subjects that one line lists by name.
+const maxListedSubjects = 4

@@ -15,14 +15,14 @@ import (
 	"migrator/internal/phases/record"
 )
 
-var begun = time.Date(2027, 1, 2, 2, 7, 0, 0, time.UTC)
+var startTime = time.Date(2027, 1, 2, 2, 7, 0, 0, time.UTC)
 
-// told is each act in a line: who, what, how it ended and why.
-func told(events ...record.Event) []string {
+// renderLines formats each event as a line with its user, text, outcome and reason.
+func renderLines(events ...record.Event) []string {
 	for i := range events {
 		events[i].Seq = uint64(i + 1)
 		if events[i].Actor == "" {
-			events[i].Actor = service
+			events[i].Actor = serviceActor
 		}
 	}
 	var out []string
@@ -32,85 +32,85 @@ func told(events ...record.Event) []string {
 	return out
 }
 
-func at(seconds float64, kind record.Kind, b record.Body) record.Event {
-	return record.Event{Time: begun.Add(time.Duration(seconds * float64(time.Second))), Kind: kind, Body: b}
+func entryAt(seconds float64, kind record.Kind, b record.Body) record.Event {
+	return record.Event{Time: startTime.Add(time.Duration(seconds * float64(time.Second))), Kind: kind, Body: b}
 }
 
-func approved(who string) record.Event {
+func approved(actor string) record.Event {
 	two := int32(2)
-	e := at(0, record.KindApproved, record.Body{Approved: &record.Approved{Plan: plan.Plan{Phase: cluster.Load, Digest: "44d40b06ffff", Steps: []plan.Step{{
+	e := entryAt(0, record.KindApproved, record.Body{Approved: &record.Approved{Plan: plan.Plan{Phase: cluster.Load, Digest: "44d40b06ffff", Steps: []plan.Step{{
 		ID: "roll-2", Sentence: "restart broker 2", Batch: []int32{2}, Actions: []plan.Action{{ID: "stop-2", Kind: plan.Stop, Node: &two}, {ID: "start-2", Kind: plan.Start, Node: &two}}}}}}})
-	e.Actor = who
+	e.Actor = actor
 	return e
 }
 
 func intent(seconds float64, action string) record.Event {
-	return at(seconds, record.KindIntent, record.Body{Intent: &record.Intent{Step: "roll-2", Action: action}})
+	return entryAt(seconds, record.KindIntent, record.Body{Intent: &record.Intent{Step: "roll-2", Action: action}})
 }
 
 func outcome(seconds float64, action string, ok bool) record.Event {
-	return at(seconds, record.KindOutcome, record.Body{Outcome: &record.Outcome{Step: "roll-2", Action: action, OK: ok, Detail: "exit 1"}})
+	return entryAt(seconds, record.KindOutcome, record.Body{Outcome: &record.Outcome{Step: "roll-2", Action: action, OK: ok, Detail: "exit 1"}})
 }
 
-func TestAStepIsOneLineWithItsTimes(t *testing.T) {
-	opened := at(0, record.KindOpened, record.Body{Opened: &record.Opened{Step: "roll-2"}})
+func TestStep_IsOneLineWithDurations(t *testing.T) {
+	opened := entryAt(0, record.KindOpened, record.Body{Opened: &record.Opened{Step: "roll-2"}})
 	stopped := []record.Event{approved("anna"), opened, intent(1, "stop-2"), outcome(3.1, "stop-2", true), intent(3.1, "start-2")}
 	for name, row := range map[string]struct {
 		then []record.Event
 		want []string
 	}{
 		"while it is under way": {nil, []string{"2  restart broker 2 [running] stopped in 2.1 s |"}},
-		"done": {[]record.Event{outcome(8, "start-2", true), at(9.2, record.KindStepDone, record.Body{StepDone: &record.StepDone{Step: "roll-2"}})},
+		"done": {[]record.Event{outcome(8, "start-2", true), entryAt(9.2, record.KindStepDone, record.Body{StepDone: &record.StepDone{Step: "roll-2"}})},
 			[]string{"2  restart broker 2 [done] stopped in 2.1 s, started in 4.9 s, healthy after 1.2 s |"}},
 		"failed, and goes on in a line of its own after a retry": {[]record.Event{outcome(4, "start-2", false),
-			at(5, record.KindBlocked, record.Body{Blocked: &record.Blocked{Step: "roll-2", What: "start-2: exit 1", Why: "No space left\x1b[2J on device"}}),
-			at(60, record.KindRetried, record.Body{}), intent(60, "start-2")},
+			entryAt(5, record.KindBlocked, record.Body{Blocked: &record.Blocked{Step: "roll-2", What: "start-2: exit 1", Why: "No space left\x1b[2J on device"}}),
+			entryAt(60, record.KindRetried, record.Body{}), intent(60, "start-2")},
 			[]string{"2  restart broker 2 [failed] stopped in 2.1 s | No space left [2J on device", "8  retried the step []  |", "9  restart broker 2 [running]  |"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			want := append([]string{`1 anna approved "load" (digest 44d40b06) []  |`}, row.want...)
-			if diff := cmp.Diff(want, told(append(stopped, row.then...)...)); diff != "" {
+			if diff := cmp.Diff(want, renderLines(append(stopped, row.then...)...)); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-// A week of soaking writes hundreds of entries, of which a person wants four.
-func TestTheSoakIsToldByItsTurns(t *testing.T) {
+// A week-long soak writes hundreds of entries, but only the four transitions are of interest.
+func TestList_ReportsOnlySoakTransitions(t *testing.T) {
 	clock := func(elapsed time.Duration, why string) record.Event {
-		return at(elapsed.Seconds(), record.KindSoakClock, record.Body{SoakClock: &record.SoakClock{Elapsed: elapsed, PausedBecause: why}})
+		return entryAt(elapsed.Seconds(), record.KindSoakClock, record.Body{SoakClock: &record.SoakClock{Elapsed: elapsed, PausedBecause: why}})
 	}
 	day := 24 * time.Hour
-	got := told(at(0, record.KindSoak, record.Body{Soak: &record.Soak{Required: day}}), clock(time.Hour, ""), clock(2*time.Hour, ""),
+	got := renderLines(entryAt(0, record.KindSoak, record.Body{Soak: &record.Soak{Required: day}}), clock(time.Hour, ""), clock(2*time.Hour, ""),
 		clock(3*time.Hour, "ZooKeeper is unreachable"), clock(3*time.Hour, "ZooKeeper is unreachable"), clock(4*time.Hour, ""),
-		at(day.Seconds(), record.KindSoak, record.Body{Soak: &record.Soak{Required: day, Elapsed: day}}))
+		entryAt(day.Seconds(), record.KindSoak, record.Body{Soak: &record.Soak{Required: day, Elapsed: day}}))
 	want := []string{"1  the soak started: 24 h required []  |", "4  the soak clock is paused []  | ZooKeeper is unreachable", "6  the soak clock has resumed []  |", "7  completed a soak of 24 h [done]  |"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 
-func TestARiskIsNamedInWords(t *testing.T) {
+func TestList_DescribesAcceptedRisks(t *testing.T) {
 	partitions := []string{"a-0", "a-1", "a-2", "a-3", "a-4", "a-5"}
 	for want, a := range map[string]record.Accepted{
 		"overrode a gate for a-0, a-1, a-2, a-3 and 2 more: Some partitions are still under-replicated.": {Gate: gates.ISRFull, Subjects: partitions, Reason: "old data"},
 		"accepted as lost: broker 2": {Gate: gates.NoOtherDown, Subjects: append([]string{"broker 2"}, partitions...), Lost: []int32{2}, Reason: "old data"},
 	} {
-		if got := told(at(0, record.KindAccepted, record.Body{Accepted: &a})); got[0] != "1  "+want+" []  | old data" {
+		if got := renderLines(entryAt(0, record.KindAccepted, record.Body{Accepted: &a})); got[0] != "1  "+want+" []  | old data" {
 			t.Errorf("%q, want %q", got[0], want)
 		}
 	}
 }
 
-// A kind that nobody thought of here would be missing from the page. What our own client
-// felt has figures elsewhere, and an outcome belongs to the line of its intent.
-func TestEveryKindCanBeTold(t *testing.T) {
+// An unhandled kind would be missing from the dashboard. Canary statistics are shown elsewhere, and
+// an outcome is part of its intent's line.
+func TestList_HandlesEveryKind(t *testing.T) {
 	all := record.Body{Bound: &record.Bound{}, Moved: &record.Moved{}, Approved: &record.Approved{}, Opened: &record.Opened{}, Intent: &record.Intent{}, Outcome: &record.Outcome{}, StepDone: &record.StepDone{},
 		Condition: &record.Condition{}, Listed: new(int32(4)), Plan: &record.PlanRef{}, Blocked: &record.Blocked{}, Retried: &record.Retried{}, Accepted: &record.Accepted{}, Relisted: &record.Relisted{}, Returned: &record.Returned{}, Soak: &record.Soak{}, SoakClock: &record.SoakClock{PausedBecause: "x"}, Drill: &facts.Drill{}, Rehearsed: &gates.Rehearsal{}, Agreed: &record.Agreed{}, Lapsed: &record.Lapsed{},
 		Scheduled: &record.Scheduled{}, Unscheduled: &record.Unscheduled{}, Repair: &record.Repair{}}
 	for _, kind := range record.Kinds() {
-		lines := told(at(0, kind, all))
+		lines := renderLines(entryAt(0, kind, all))
 		if quiet := kind == record.KindCanary || kind == record.KindWatched || kind == record.KindOutcome; quiet != (len(lines) == 0) {
 			t.Errorf("%s: %q", kind, lines)
 		}
@@ -120,7 +120,7 @@ func TestEveryKindCanBeTold(t *testing.T) {
 func TestStep_NamesAnUncleanShutdown(t *testing.T) {
 	stop := outcome(3, "stop-2", true)
 	stop.Body.Outcome.Unclean = true
-	if got := told(approved("anna"), intent(1, "stop-2"), stop); !strings.Contains(got[1], "unclean shutdown") {
+	if got := renderLines(approved("anna"), intent(1, "stop-2"), stop); !strings.Contains(got[1], "unclean shutdown") {
 		t.Errorf("the history is %q", got)
 	}
 }

@@ -6,29 +6,29 @@ import (
 	"strings"
 )
 
-// Followed keeps what a part of the tree shows. Its methods may call those of
-// the server; requests of clients wait meanwhile.
+// Followed owns the state that part of the tree mirrors. Its methods may call the server's methods,
+// and client requests block while they run.
 type Followed interface {
 	// Refresh is called before each request, to bring the tree up to date.
 	Refresh()
-	// Wrote names what a client's request changed.
+	// Wrote is called with the paths that a client request changed.
 	Wrote(paths []string)
 }
 
-// Follow begins to ask f; before any client connects.
+// Follow registers f. It must be called before any client connects.
 func (s *Server) Follow(f Followed) {
 	s.follows, s.tree.changed = f, map[string]bool{}
 }
 
-// Znode is one as its keeper wants it.
+// Znode is the desired state of a znode.
 type Znode struct {
 	Data    []byte
 	Version int32
-	Czxid   int64 // 0: as it comes
-	Owner   int64 // of an ephemeral one
+	Czxid   int64 // 0: assigned by the server
+	Owner   int64 // the session that owns an ephemeral znode
 }
 
-// Place makes a znode with its parents, or changes it into this one.
+// Place creates a znode and its parents, or updates the znode to match want.
 func (s *Server) Place(p string, want Znode) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -49,7 +49,7 @@ func (s *Server) Place(p string, want Znode) {
 	}
 }
 
-// Remove deletes a znode with all below it; one that is absent is fine.
+// Remove deletes a znode recursively. It does nothing if the znode does not exist.
 func (s *Server) Remove(p string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -70,7 +70,7 @@ func (t *tree) remove(p string) {
 	t.drop(p)
 }
 
-// told gives what a request changed to who is followed.
+// told passes the paths that a request changed to Followed.Wrote.
 func (s *Server) told() {
 	s.mu.Lock()
 	var paths []string

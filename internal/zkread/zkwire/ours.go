@@ -10,23 +10,23 @@ import (
 	"time"
 )
 
-// ours are the sessions of this process. Its address does not tell them from those of
-// others: on this machine, or behind the same NAT.
-var ours struct {
+// ownSessions tracks the sessions of this process. The client address cannot distinguish them from
+// other clients on the same host or behind the same NAT.
+var ownSessions struct {
 	sync.Mutex
 	conns map[*sessionRecorder]bool
 	// opening are connections whose session ID has not been read yet.
 	opening map[*sessionRecorder]chan struct{}
 }
 
-// lingers is how long a member may go on listing a session whose connection we closed.
-const lingers = time.Minute
+// sessionLinger is how long a server may continue to list a session after its connection is closed.
+const sessionLinger = time.Minute
 
-// Ours says that this process has the session, or had it a moment ago.
+// Ours reports whether session belongs, or recently belonged, to this process.
 func Ours(session int64) bool {
-	ours.Lock()
-	defer ours.Unlock()
-	for c := range ours.conns {
+	ownSessions.Lock()
+	defer ownSessions.Unlock()
+	for c := range ownSessions.conns {
 		if c.session == session {
 			return true
 		}
@@ -37,9 +37,9 @@ func Ours(session int64) bool {
 // AwaitOpening returns when the sessions that this process is opening now are known to
 // Ours, or have failed. A server lists a session before its client has read the ID.
 func AwaitOpening(ctx context.Context) error {
-	ours.Lock()
-	pending := slices.Collect(maps.Values(ours.opening))
-	ours.Unlock()
+	ownSessions.Lock()
+	pending := slices.Collect(maps.Values(ownSessions.opening))
+	ownSessions.Unlock()
 	for _, done := range pending {
 		select {
 		case <-done:
@@ -50,31 +50,31 @@ func AwaitOpening(ctx context.Context) error {
 	return nil
 }
 
-// openSession dials a member for a session, which is noted as ours.
+// openSession dials a server and tracks the resulting session in ownSessions.
 func (l Login) openSession(ctx context.Context, server string) (net.Conn, error) {
 	conn, err := l.Open(ctx, server)
 	if err != nil {
 		return nil, err
 	}
 	n := &sessionRecorder{Conn: conn}
-	ours.Lock()
-	defer ours.Unlock()
-	if ours.opening == nil {
-		ours.opening = map[*sessionRecorder]chan struct{}{}
+	ownSessions.Lock()
+	defer ownSessions.Unlock()
+	if ownSessions.opening == nil {
+		ownSessions.opening = map[*sessionRecorder]chan struct{}{}
 	}
-	ours.opening[n] = make(chan struct{})
+	ownSessions.opening[n] = make(chan struct{})
 	return n, nil
 }
 
-// opened releases AwaitOpening. The caller holds the lock.
-func (n *sessionRecorder) opened() {
-	if done, ok := ours.opening[n]; ok {
+// finishOpening releases AwaitOpening. The caller holds the lock.
+func (n *sessionRecorder) finishOpening() {
+	if done, ok := ownSessions.opening[n]; ok {
 		close(done)
-		delete(ours.opening, n)
+		delete(ownSessions.opening, n)
 	}
 }
 
-// sessionRecorder takes the session's id from the first answer on a connection.
+// sessionRecorder captures the session ID from the first response on a connection.
 type sessionRecorder struct {
 	net.Conn
 	head    []byte
@@ -82,34 +82,36 @@ type sessionRecorder struct {
 	closed  time.Time
 }
 
-// The id stands behind length, protocol version and timeout.
+// The session ID follows the length, protocol version and timeout.
 const sessionFrom, sessionTo = 12, 20
 
-func (n *sessionRecorder) Read(into []byte) (int, error) {
-	got, err := n.Conn.Read(into)
-	if lacks := sessionTo - len(n.head); lacks > 0 {
-		if n.head = append(n.head, into[:min(got, lacks)]...); len(n.head) == sessionTo {
-			n.note()
+func (n *sessionRecorder) Read(buf []byte) (int, error) {
+	got, err := n.Conn.Read(buf)
+	if missing := sessionTo - len(n.head); missing > 0 {
+		if n.head = append(n.head, buf[:min(got, missing)]...); len(n.head) == sessionTo {
+			n.registerSession()
 		}
 	}
 	return got, err
 }
 
-func (n *sessionRecorder) note() {
-	ours.Lock()
-	defer ours.Unlock()
-	if ours.conns == nil {
-		ours.conns = map[*sessionRecorder]bool{}
+func (n *sessionRecorder) registerSession() {
+	ownSessions.Lock()
+	defer ownSessions.Unlock()
+	if ownSessions.conns == nil {
+		ownSessions.conns = map[*sessionRecorder]bool{}
 	}
-	maps.DeleteFunc(ours.conns, func(c *sessionRecorder, _ bool) bool { return !c.closed.IsZero() && time.Since(c.closed) > lingers })
-	n.session, ours.conns[n] = int64(binary.BigEndian.Uint64(n.head[sessionFrom:])), true
-	n.opened()
+	maps.DeleteFunc(ownSessions.conns, func(c *sessionRecorder, _ bool) bool {
+		return !c.closed.IsZero() && time.Since(c.closed) > sessionLinger
+	})
+	n.session, ownSessions.conns[n] = int64(binary.BigEndian.Uint64(n.head[sessionFrom:])), true
+	n.finishOpening()
 }
 
 func (n *sessionRecorder) Close() error {
-	ours.Lock()
+	ownSessions.Lock()
 	n.closed = time.Now()
-	n.opened()
-	ours.Unlock()
+	n.finishOpening()
+	ownSessions.Unlock()
 	return n.Conn.Close()
 }
