@@ -15,9 +15,9 @@ import (
 	"migrator/internal/phases/restartorder"
 )
 
-// apart gives each broker a topic that no other one of them has; of those named a
-// replica is behind. Broker 2 holds /controller.
-func apart(behind ...string) facts.Snapshot {
+// disjointTopics returns a snapshot in which brokers 1 to 3 share no topic. The named topics are
+// under-replicated. Broker 2 holds /controller.
+func disjointTopics(underReplicated ...string) facts.Snapshot {
 	s := heldBy(2)
 	s.MinISR = known(map[string]int{"one": 1, "two": 1, "three": 1})
 	s.Reassigning, s.Settings = known([]facts.Reassignment{}), map[int32]facts.Fact[[]facts.Setting]{}
@@ -29,7 +29,7 @@ func apart(behind ...string) facts.Snapshot {
 		s.Settings[id], s.LogDirs[id] = known([]facts.Setting{{Name: "broker.id"}}), known([]string{"/data"})
 	}
 	for i := range md.Partitions {
-		if slices.Contains(behind, md.Partitions[i].Topic) {
+		if slices.Contains(underReplicated, md.Partitions[i].Topic) {
 			md.Partitions[i].ISR = md.Partitions[i].ISR[:1]
 		}
 	}
@@ -37,7 +37,7 @@ func apart(behind ...string) facts.Snapshot {
 	return s
 }
 
-func TestABatchGoesAheadOfOneThatWaits(t *testing.T) {
+func TestGoesAhead_OvertakesABlockedBatch(t *testing.T) {
 	node := built(t, cluster.Load, heldBy(2)).Plan // 1, 3, 2
 	tests := []struct {
 		name   string
@@ -47,26 +47,26 @@ func TestABatchGoesAheadOfOneThatWaits(t *testing.T) {
 		want   restartorder.Ahead
 		why    string
 	}{
-		{"the plan's order while the gates of the first pass", node, apart(), nil, restartorder.Ahead{}, ""},
-		{"another one when they do not", node, apart("one"), nil, restartorder.Ahead{Step: "roll-broker-3"}, "broker 1 waits: isr-full fail: one-0: ISR 1 of replicas 1, 4; broker 3 is restarted first"},
-		{"never the one that comes last", node, apart("one", "three"), nil, restartorder.Ahead{}, "no other batch can be restarted in the meantime"},
+		{"the plan's order while the gates of the first pass", node, disjointTopics(), nil, restartorder.Ahead{}, ""},
+		{"another one when they do not", node, disjointTopics("one"), nil, restartorder.Ahead{Step: "roll-broker-3"}, "broker 1 waits: isr-full fail: one-0: ISR 1 of replicas 1, 4; broker 3 is restarted first"},
+		{"never the one that comes last", node, disjointTopics("one", "three"), nil, restartorder.Ahead{}, "no other batch can be restarted in the meantime"},
 		{"nobody where the gate is not about the batch", node, func() facts.Snapshot {
-			s := apart("one")
+			s := disjointTopics("one")
 			s.Reassigning = facts.Unknown[[]facts.Reassignment]("timed out", "test", s.Begun)
 			return s
 		}(), nil, restartorder.Ahead{}, ""},
-		{"nobody while it is paused", node, apart("one"), func(b *story) { b.add(record.KindPaused, record.Body{}) }, restartorder.Ahead{}, ""},
+		{"nobody while it is paused", node, disjointTopics("one"), func(b *story) { b.add(record.KindPaused, record.Body{}) }, restartorder.Ahead{}, ""},
 		{"the first keeps its turn while it is only unknown", node, func() facts.Snapshot {
-			s := apart()
+			s := disjointTopics()
 			delete(s.Settings, 1)
 			return s
 		}(), nil, restartorder.Ahead{}, ""},
 		{"who could go is asked first what it runs with", node, func() facts.Snapshot {
-			s := apart("one")
+			s := disjointTopics("one")
 			delete(s.Settings, 3)
 			return s
 		}(), nil, restartorder.Ahead{Asks: []int32{3}}, ""},
-		{"no greater batch before the first has proven itself", rackPlan(t), apart("three"), nil, restartorder.Ahead{}, ""},
+		{"no greater batch before the first has proven itself", rackPlan(t), disjointTopics("three"), nil, restartorder.Ahead{}, ""},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

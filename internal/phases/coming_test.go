@@ -9,10 +9,10 @@ import (
 	"migrator/internal/phases/planner"
 )
 
-// What Kafka is asked about before the first plan must be what later plans write.
-func TestFilesToComeAreThoseOfThePlans(t *testing.T) {
+// The files that Kafka validates before the first plan must be the files that later plans write.
+func TestFutureFiles_MatchThePlans(t *testing.T) {
 	s := atRest()
-	coming := planner.FutureFiles(migration(), s, nil)
+	future := planner.FutureFiles(migration(), s, nil)
 	for _, phase := range []cluster.Phase{cluster.Initial, cluster.Load} {
 		next, _ := catalog.To(phase)
 		built, err := planner.Build(planner.Inputs{Migration: migration(), Snapshot: s, ClusterID: testCluster, Attempt: 1, Plan: next, Located: cluster.Initial})
@@ -24,11 +24,11 @@ func TestFilesToComeAreThoseOfThePlans(t *testing.T) {
 			ids = brokers()
 		}
 		for _, id := range ids {
-			if len(coming[id]) != 2 || coming[id][1].Mode != cluster.KRaft {
-				t.Fatalf("node %d: %d files to come", id, len(coming[id]))
+			if len(future[id]) != 2 || future[id][1].Mode != cluster.KRaft {
+				t.Fatalf("node %d: %d files to come", id, len(future[id]))
 			}
-			if _, there := built.Contents[sum(coming[id][0].File)]; !there {
-				t.Errorf("the plan %s writes another file for node %d than %s", phase, id, coming[id][0].File)
+			if _, ok := built.Contents[sum(future[id][0].File)]; !ok {
+				t.Errorf("the plan %s writes another file for node %d than %s", phase, id, future[id][0].File)
 			}
 		}
 	}
@@ -37,10 +37,10 @@ func TestFilesToComeAreThoseOfThePlans(t *testing.T) {
 		change(&f)
 		s.Files[id] = known(f)
 	}
-	edit(1, func(f *facts.File) { f.Content, f.Mode = coming[1][0].File, cluster.ZKMigrating })
-	edit(2, func(f *facts.File) { f.Content, f.Mode = coming[2][1].File, cluster.KRaft })
+	edit(1, func(f *facts.File) { f.Content, f.Mode = future[1][0].File, cluster.ZKMigrating })
+	edit(2, func(f *facts.File) { f.Content, f.Mode = future[2][1].File, cluster.KRaft })
 	left := planner.FutureFiles(migration(), s, nil)
-	if len(left[1]) != 1 || len(left[2]) != 0 || string(left[1][0].File) != string(coming[1][1].File) {
+	if len(left[1]) != 1 || len(left[2]) != 0 || string(left[1][0].File) != string(future[1][1].File) {
 		t.Errorf("in the middle of the rolls %d and %d files are to come", len(left[1]), len(left[2]))
 	}
 }

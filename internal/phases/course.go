@@ -13,13 +13,14 @@ import (
 	"migrator/internal/phases/upgrade"
 )
 
-// Course is which plans count for a cluster. The zero Course is a migration alone.
+// Course selects the plans that apply to a cluster. The zero value is a migration without an
+// upgrade.
 type Course struct {
-	Journey []string // the plans of a journey that it still needs, or may need
-	Due     bool     // one after the migration surely has work to do
+	Journey []string // upgrade plans that the cluster still needs or may need
+	Due     bool     // a plan after the migration is known to have work to do
 }
 
-// CourseOf asks once what every decision on a snapshot needs.
+// CourseOf computes the Course once for all decisions on a snapshot.
 func CourseOf(m config.Migration, s record.State, snap facts.Snapshot) Course {
 	var out Course
 	if !m.Journey() {
@@ -38,12 +39,12 @@ func CourseOf(m config.Migration, s record.State, snap facts.Snapshot) Course {
 	return out
 }
 
-// Plans are its rows, in the order of the list of plans.
+// Plans returns the applicable plans in catalog order.
 func (c Course) Plans() []catalog.Plan {
 	return slices.DeleteFunc(catalog.All(), func(p catalog.Plan) bool { return p.Journey && !slices.Contains(c.Journey, p.Name) })
 }
 
-// First is the next plan of a journey in a phase.
+// First returns the next upgrade plan in a phase.
 func (c Course) First(at cluster.Phase) (catalog.Plan, bool) {
 	for _, p := range c.Plans() {
 		if p.Journey && p.To == at {
@@ -58,7 +59,7 @@ func (c Course) goesOn() bool {
 	return ok
 }
 
-// Sets are the gates before that plan, while it could be offered.
+// Sets returns the entry gates of the next upgrade plan, or nil if it cannot be offered now.
 func (c Course) Sets(s record.State, needGood int) []gates.Set {
 	p, ok := c.First(s.Phase)
 	if !ok || s.Run != nil || s.Adopt || s.Phase == cluster.Finalize && !s.Onward {
@@ -67,10 +68,10 @@ func (c Course) Sets(s record.State, needGood int) []gates.Set {
 	return []gates.Set{{Key: EnterKey(p.Name), Blocks: "the plan " + p.Name, Gates: p.Enter, Need: needGood}}
 }
 
-// NeedsApproval says whether a plan waits for a person.
+// NeedsApproval reports whether an operator must approve the plan.
 func NeedsApproval(m config.Migration, p plan.Plan) bool {
-	row, _ := catalog.Named(p.Called())
-	return row.Confirm || m.NeedsApproval(p.Phase)
+	entry, _ := catalog.Named(p.Called())
+	return entry.Confirm || m.NeedsApproval(p.Phase)
 }
 
 // StartsUnattended reports that the offered plan needs no approval now. After a revert, an

@@ -10,12 +10,11 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// drops decides for a broker that the open step started and that dropped its
-// dynamic settings as it did. 30 s after its start it would delete records by the
-// retention of its file, so it is stopped before anything else. That is so in
-// every mode: one on ZooKeeper reads the settings before it opens its logs, and
-// goes on with its file alone where Kafka refuses them together
-// (DynamicBrokerConfig.initialize, Kafka 3.4 to 3.9).
+// drops stops any broker that the open step started and that discarded its dynamic configs at
+// startup. This takes priority over all other work: 30 s after startup, the broker would delete
+// records according to the retention in its properties file. It applies in every mode. A
+// ZooKeeper-mode broker reads its dynamic configs before it opens its logs, but falls back to the
+// file if Kafka rejects their combination (DynamicBrokerConfig.initialize, Kafka 3.4 to 3.9).
 func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 	var stops []plan.Action
 	var line string
@@ -24,7 +23,7 @@ func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 		if !known || lines.Dropped == "" || in.Snapshot.Lines[*start.Node].Begun().Before(s.Run.Actions[start.ID].Ended) {
 			continue
 		}
-		stop, _ := stopOf(step, *start.Node)
+		stop, _ := findStopAction(step, *start.Node)
 		if stop.Manual {
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: fmt.Sprintf("broker %d discarded all its dynamic configs: %.300q", *start.Node, lines.Dropped),
 				ToDo: "stop the broker now: 30 s after startup, it deletes records according to the retention in its properties file. " + dynamicConfigRemedy(in, *start.Node, lines.Dropped) + ", start the broker, then run `migrator retry`"},
@@ -35,12 +34,13 @@ func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 	return Decision{Verb: Act, Step: step, Actions: stops, Restore: true, Permit: true, Why: fmt.Sprintf("stopping a broker that discarded all its dynamic configs: %.300q", line)}, len(stops) > 0
 }
 
-// GuardedStarts are the starts of the open step whose brokers must be stopped if they discard their dynamic configs.
+// GuardedStarts returns the open step's start actions whose brokers must be stopped if they discard
+// their dynamic configs.
 func GuardedStarts(s record.State, inv cluster.Inventory) []plan.Action {
 	step, _ := s.OpenStep()
 	return slices.DeleteFunc(s.Starts(), func(start plan.Action) bool {
 		n, _ := inv.Node(*start.Node)
-		stop, ok := stopOf(step, *start.Node)
+		stop, ok := findStopAction(step, *start.Node)
 		st := s.Run.Actions[stop.ID]
 		stopped := st.Running || !st.Spared && (st.Failed || st.Ended.After(s.Run.Actions[start.ID].Ended))
 		reported := stop.Manual && s.Blocked != nil && s.Blocked.Ends == ""
@@ -48,9 +48,9 @@ func GuardedStarts(s record.State, inv cluster.Inventory) []plan.Action {
 	})
 }
 
-// dynamicConfigRemedy says how to correct what Kafka refused. A broker's own settings are
-// changed through that broker; once it is down, only by a controller, or in
-// ZooKeeper as long as no KRaft controller acts.
+// dynamicConfigRemedy explains how to correct the config that Kafka rejected. Per-broker configs
+// are normally changed through that broker. While it is down, they can be changed only through a
+// KRaft controller, or in ZooKeeper if no KRaft controller is active.
 func dynamicConfigRemedy(in Situation, id int32, line string) string {
 	how := "with kafka-configs.sh --bootstrap-server HOST:PORT --entity-type brokers --entity-default, through another broker"
 	if strings.Contains(line, "Per-broker") {
@@ -63,7 +63,7 @@ func dynamicConfigRemedy(in Situation, id int32, line string) string {
 	return "The broker's server log names the config that Kafka rejected: correct or delete it " + how
 }
 
-func stopOf(step plan.Step, node int32) (plan.Action, bool) {
+func findStopAction(step plan.Step, node int32) (plan.Action, bool) {
 	i := slices.IndexFunc(step.Actions, func(a plan.Action) bool { return a.Kind == plan.Stop && a.Node != nil && *a.Node == node })
 	if i < 0 || step.Kind != plan.Roll {
 		return plan.Action{}, false
@@ -71,21 +71,21 @@ func stopOf(step plan.Step, node int32) (plan.Action, bool) {
 	return step.Actions[i], true
 }
 
-// halted blocks for brokers that were stopped since they dropped their settings:
-// a stop of the step that came after the start.
+// halted blocks the step if a broker was stopped for discarding its dynamic configs. It detects
+// this by a stop action that ended after the start action.
 func halted(s record.State, step plan.Step, in Situation) (Decision, bool) {
 	for _, start := range s.Starts() {
-		stop, ok := stopOf(step, *start.Node)
+		stop, ok := findStopAction(step, *start.Node)
 		if !ok || !s.Run.Actions[stop.ID].OK || !s.Run.Actions[stop.ID].Ended.After(s.Run.Actions[start.ID].Ended) {
 			continue
 		}
-		said := ""
+		quotedLine := ""
 		lines, known := in.Snapshot.Lines[*start.Node].Get()
 		if known && lines.Dropped != "" {
-			said = fmt.Sprintf(" (%.300q)", lines.Dropped)
+			quotedLine = fmt.Sprintf(" (%.300q)", lines.Dropped)
 		}
 		return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
-			What: fmt.Sprintf("broker %d discarded all its dynamic configs at startup%s, and was stopped before it could delete records according to the retention in its properties file", *start.Node, said),
+			What: fmt.Sprintf("broker %d discarded all its dynamic configs at startup%s, and was stopped before it could delete records according to the retention in its properties file", *start.Node, quotedLine),
 			ToDo: dynamicConfigRemedy(in, *start.Node, lines.Dropped) + "; then run `migrator retry` to start this broker"},
 			fmt.Sprintf("Broker %d was stopped before it could delete records.", *start.Node), droppedConfigs+". migrator stopped it; do not start it manually")}, true
 	}

@@ -12,7 +12,7 @@ import (
 	"migrator/internal/phases/planner"
 )
 
-// withDynamic has every broker's default settings in ZooKeeper; key, value and so on.
+// withDynamic sets cluster-wide dynamic broker configs from key-value pairs.
 func withDynamic(s facts.Snapshot, pairs ...string) facts.Snapshot {
 	all := map[string]*string{}
 	for i := 0; i < len(pairs); i += 2 {
@@ -22,7 +22,7 @@ func withDynamic(s facts.Snapshot, pairs ...string) facts.Snapshot {
 	return s
 }
 
-func written(b planner.Built, id int32) string {
+func plannedFile(b planner.Built, id int32) string {
 	for _, s := range b.Plan.Steps {
 		if sha := s.Writes(id); sha != "" {
 			return string(b.Contents[sha])
@@ -31,32 +31,32 @@ func written(b planner.Built, id int32) string {
 	return ""
 }
 
-func TestThePlanHybridCarriesDynamicSettingsIntoFiles(t *testing.T) {
+func TestBuild_HybridCopiesDynamicConfigsIntoFiles(t *testing.T) {
 	plain := built(t, cluster.Hybrid, loaded())
 	snap := withDynamic(loaded(), "log.retention.ms", "-1", "num.replica.fetchers", "4")
 	b := built(t, cluster.Hybrid, snap)
 	if b.Plan.Digest == plain.Plan.Digest {
 		t.Error("another file has the same digest")
 	}
-	if file := written(b, 2); !strings.Contains(file, "log.retention.ms=-1\n") || !strings.Contains(file, "num.replica.fetchers=4\n") {
+	if file := plannedFile(b, 2); !strings.Contains(file, "log.retention.ms=-1\n") || !strings.Contains(file, "num.replica.fetchers=4\n") {
 		t.Errorf("broker 2 would delete records and drop its dynamic settings:\n%s", file)
 	}
 	if d := b.Plan.Steps[0].Diffs[0]; !strings.Contains(d.Unified, "+log.retention.ms=-1") || !strings.Contains(d.Unified, "this is the effective dynamic config") {
 		t.Errorf("the change is not explained:\n%s", d.Unified)
 	}
-	if b := built(t, cluster.Load, withDynamic(provisioned(), "log.retention.ms", "-1")); strings.Contains(written(b, 2), "log.retention.ms") {
+	if b := built(t, cluster.Load, withDynamic(provisioned(), "log.retention.ms", "-1")); strings.Contains(plannedFile(b, 2), "log.retention.ms") {
 		t.Error("a broker in migration mode reads them itself")
 	}
 	memo := &planner.Memo{}
 	for _, want := range []string{"-1", "5"} {
 		b := built(t, cluster.Hybrid, withDynamic(loaded(), "log.retention.ms", want), func(in *planner.Inputs) { in.Memo = memo })
-		if !strings.Contains(written(b, 1), "log.retention.ms="+want+"\n") {
+		if !strings.Contains(plannedFile(b, 1), "log.retention.ms="+want+"\n") {
 			t.Errorf("with an earlier plan in memory the file lacks %s", want)
 		}
 	}
 }
 
-func TestWithoutTheDynamicSettingsNoBrokerIsPlannedFor(t *testing.T) {
+func TestBuild_RequiresDynamicConfigs(t *testing.T) {
 	for phase, snap := range map[cluster.Phase]facts.Snapshot{cluster.Load: provisioned(), cluster.Hybrid: loaded()} {
 		snap.Dynamic = unknown[map[string]map[string]*string]("not allowed")
 		if _, err := planner.Build(inputs(phase, snap)); err == nil || !strings.Contains(err.Error(), "dynamic configs are unknown: not allowed") {
@@ -77,9 +77,9 @@ func TestWithoutTheDynamicSettingsNoBrokerIsPlannedFor(t *testing.T) {
 	}
 }
 
-// Whoever changes a setting while a cluster is half rolled restarts no broker
-// that runs well, and one that would lose something gets a better file.
-func TestABrokerInKRaftModeIsRestartedOnlyForWhatItWouldLose(t *testing.T) {
+// A config change during a rolling restart does not restart a migrated broker again, unless the
+// broker needs a new properties file to preserve that config.
+func TestBuild_RestartsAKRaftBrokerOnlyToPreserveConfigs(t *testing.T) {
 	snap := behind(t, loaded(), cluster.Hybrid, cluster.KRaft, 1)
 	for _, tt := range []struct {
 		key, value string
@@ -92,8 +92,8 @@ func TestABrokerInKRaftModeIsRestartedOnlyForWhatItWouldLose(t *testing.T) {
 	}
 }
 
-// An earlier release planned the roll without dynamic settings.
-func TestAPlanThatRunsGoesOnUnlessItsFilesLoseSomething(t *testing.T) {
+// Earlier releases ignored dynamic configs when they planned the rolling restart.
+func TestLossy_ReportsOnlyHarmfulConfigLoss(t *testing.T) {
 	early := built(t, cluster.Hybrid, loaded())
 	late := built(t, cluster.Hybrid, withDynamic(loaded(), "log.retention.ms", "5000000000"))
 	for _, tt := range []struct {
@@ -114,7 +114,7 @@ func TestAPlanThatRunsGoesOnUnlessItsFilesLoseSomething(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			snap := withDynamic(loaded(), tt.key, tt.value)
 			s := begin(t).at(cluster.Hybrid).approved(tt.plan.Plan).s
-			contents := kept(tt.plan)
+			contents := contentsOf(tt.plan)
 			if got, sure := planner.Rerendered(s, migration(), snap, contents, nil); len(got) > 0 || !sure {
 				t.Errorf("a dynamic setting reads as a change of migrations.yaml: %q", got)
 			}
@@ -131,21 +131,21 @@ func TestAPlanThatRunsGoesOnUnlessItsFilesLoseSomething(t *testing.T) {
 	}
 }
 
-// withOwn has dynamic settings of broker 2 alone; an empty value is a secret's.
-func withOwn(s facts.Snapshot, pairs ...string) facts.Snapshot {
-	own := map[string]*string{}
+// withPerBroker sets dynamic configs for broker 2 only. An empty value represents a secret.
+func withPerBroker(s facts.Snapshot, pairs ...string) facts.Snapshot {
+	configs := map[string]*string{}
 	for i := 0; i < len(pairs); i += 2 {
-		own[pairs[i]] = nil
+		configs[pairs[i]] = nil
 		if pairs[i+1] != "" {
-			own[pairs[i]] = &pairs[i+1]
+			configs[pairs[i]] = &pairs[i+1]
 		}
 	}
-	s.Dynamic = known(map[string]map[string]*string{"2": own})
+	s.Dynamic = known(map[string]map[string]*string{"2": configs})
 	return s
 }
 
-// inFile adds lines to broker 2's file.
-func inFile(s facts.Snapshot, lines string) facts.Snapshot {
+// withProperties appends lines to the properties file of broker 2.
+func withProperties(s facts.Snapshot, lines string) facts.Snapshot {
 	file, _ := s.Files[2].Get()
 	content := append(slices.Clone(file.Content), lines...)
 	s.Files[2] = known(facts.File{Exists: true, SHA256: sum(content), Content: content, Mode: file.Mode})
@@ -158,9 +158,9 @@ const (
 	protocols = "listener.security.protocol.map"
 )
 
-// An earlier release planned rolls without looking for secrets that no file has:
-// the broker died at its start in KRaft mode.
-func TestAPlanThatRunsIsVoidWhereABrokerWouldNotStart(t *testing.T) {
+// Earlier releases did not check for secrets that exist only as dynamic configs. A broker with such
+// a secret fails to start in KRaft mode.
+func TestLossy_ReportsABrokerThatWouldNotStart(t *testing.T) {
 	hybrid, load, finalize := built(t, cluster.Hybrid, loaded()), built(t, cluster.Load, provisioned()), built(t, cluster.Finalize, dualWriting())
 	for _, tt := range []struct {
 		name  string
@@ -169,14 +169,14 @@ func TestAPlanThatRunsIsVoidWhereABrokerWouldNotStart(t *testing.T) {
 		snap  facts.Snapshot
 		why   string
 	}{
-		{"a login that no file has", cluster.Hybrid, hybrid, withOwn(loaded(), login, ""), "as a secret that cannot be copied"},
-		{"a store's password that no file has", cluster.Hybrid, hybrid, withOwn(loaded(), storeKey, ""), "as a secret that cannot be copied"},
-		{"in migration mode the broker reads secrets first", cluster.Load, load, withOwn(provisioned(), login, ""), ""},
-		{"in migration mode it dies without the controllers' listener", cluster.Load, load, withOwn(provisioned(), protocols, "PLAINTEXT:PLAINTEXT"), "fails to start in migration mode"},
-		{"a broker in KRaft mode has started beside it", cluster.Finalize, finalize, withOwn(dualWriting(), login, ""), ""},
+		{"a login that no file has", cluster.Hybrid, hybrid, withPerBroker(loaded(), login, ""), "as a secret that cannot be copied"},
+		{"a store's password that no file has", cluster.Hybrid, hybrid, withPerBroker(loaded(), storeKey, ""), "as a secret that cannot be copied"},
+		{"in migration mode the broker reads secrets first", cluster.Load, load, withPerBroker(provisioned(), login, ""), ""},
+		{"in migration mode it dies without the controllers' listener", cluster.Load, load, withPerBroker(provisioned(), protocols, "PLAINTEXT:PLAINTEXT"), "fails to start in migration mode"},
+		{"a broker in KRaft mode has started beside it", cluster.Finalize, finalize, withPerBroker(dualWriting(), login, ""), ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			got := planner.Lossy(begin(t).at(tt.phase).approved(tt.plan.Plan).s, migration(), tt.snap, kept(tt.plan))
+			got := planner.Lossy(begin(t).at(tt.phase).approved(tt.plan.Plan).s, migration(), tt.snap, contentsOf(tt.plan))
 			if tt.why == "" && len(got) > 0 || tt.why != "" && (len(got) != 1 || !strings.Contains(got[0], "roll-broker-2: the approved properties file of broker 2 ") || !strings.Contains(got[0], tt.why)) {
 				t.Errorf("%q, want %q", got, tt.why)
 			}
@@ -184,26 +184,26 @@ func TestAPlanThatRunsIsVoidWhereABrokerWouldNotStart(t *testing.T) {
 	}
 }
 
-// Void and offered anew with the same files, a plan would never end.
-func TestAPlanOfThisReleaseFitsTheSettingsItWasMadeBeside(t *testing.T) {
+// A plan that is canceled and then offered again with the same files would never finish.
+func TestLossy_AcceptsANewlyBuiltPlan(t *testing.T) {
 	for name, snap := range map[string]facts.Snapshot{
-		"a login in the file too":           withOwn(inFile(loaded(), login+"=x\n"), login, ""),
-		"a store's password in the file":    withOwn(inFile(loaded(), "ssl.keystore.password=x\n"), storeKey, "", "listener.name.clients.ssl.keystore.location", "/new.jks"),
-		"a password of a plain listener":    withOwn(loaded(), "listener.name.plaintext.ssl.keystore.password", ""),
-		"the map with the controllers":      withOwn(loaded(), protocols, "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"),
-		"a map that makes a listener plain": withOwn(inFile(loaded(), protocols+"=PLAINTEXT:PLAINTEXT,CLIENTS:SSL,CONTROLLER:PLAINTEXT\n"), protocols, "PLAINTEXT:PLAINTEXT,CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT"),
-		"threads, retention, addresses":     withOwn(loaded(), "num.io.threads", "64", "log.retention.ms", "-1", "advertised.listeners", "PLAINTEXT://other:9092"),
+		"a login in the file too":           withPerBroker(withProperties(loaded(), login+"=x\n"), login, ""),
+		"a store's password in the file":    withPerBroker(withProperties(loaded(), "ssl.keystore.password=x\n"), storeKey, "", "listener.name.clients.ssl.keystore.location", "/new.jks"),
+		"a password of a plain listener":    withPerBroker(loaded(), "listener.name.plaintext.ssl.keystore.password", ""),
+		"the map with the controllers":      withPerBroker(loaded(), protocols, "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"),
+		"a map that makes a listener plain": withPerBroker(withProperties(loaded(), protocols+"=PLAINTEXT:PLAINTEXT,CLIENTS:SSL,CONTROLLER:PLAINTEXT\n"), protocols, "PLAINTEXT:PLAINTEXT,CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT"),
+		"threads, retention, addresses":     withPerBroker(loaded(), "num.io.threads", "64", "log.retention.ms", "-1", "advertised.listeners", "PLAINTEXT://other:9092"),
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := built(t, cluster.Hybrid, snap)
-			if got := planner.Lossy(begin(t).at(cluster.Hybrid).approved(b.Plan).s, migration(), snap, kept(b)); len(got) > 0 {
+			if got := planner.Lossy(begin(t).at(cluster.Hybrid).approved(b.Plan).s, migration(), snap, contentsOf(b)); len(got) > 0 {
 				t.Errorf("void at once: %q", got)
 			}
 		})
 	}
 }
 
-func kept(b planner.Built) planner.Contents {
+func contentsOf(b planner.Built) planner.Contents {
 	return func(sha string) ([]byte, error) {
 		if c, ok := b.Contents[sha]; ok {
 			return c, nil

@@ -12,39 +12,39 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// ComparesConfigs says that a step compares what its brokers run with before and after
-// their restart. Plans that earlier releases made do not.
+// ComparesConfigs reports whether a step compares its brokers' effective configs before and after
+// their restart. Plans from earlier releases do not.
 func ComparesConfigs(step plan.Step) bool { return slices.Contains(step.Done, gates.SettingsInForce) }
 
-// EffectiveConfigs is what a step must remember of its brokers' settings before it stops
-// them; nil where it compares none.
+// EffectiveConfigs returns the configs that a step must record before it stops its brokers, or nil
+// if the step does not compare configs.
 func EffectiveConfigs(step plan.Step, snap facts.Snapshot, contents planner.Contents) *gates.EffectiveConfig {
 	if !ComparesConfigs(step) {
 		return nil
 	}
-	told, rewritten := map[int32][]facts.Setting{}, map[int32][]string{}
+	reported, rewritten := map[int32][]facts.Setting{}, map[int32][]string{}
 	for _, a := range step.Actions {
 		if a.Kind != plan.Write || a.Node == nil {
 			continue
 		}
 		if list, ok := snap.Settings[*a.Node].Get(); ok {
-			told[*a.Node] = list
+			reported[*a.Node] = list
 		}
 		file, _ := snap.Files[*a.Node].Get()
 		after, err := contents(a.After)
 		if err != nil {
-			continue // then it cannot be written either
+			continue // the write action will fail too
 		}
 		if keys, err := configgen.Rewritten(file.Content, after); err == nil {
 			rewritten[*a.Node] = keys
 		}
 	}
-	return gates.NewEffectiveConfig(told, rewritten)
+	return gates.NewEffectiveConfig(reported, rewritten)
 }
 
-// Identities are what the brokers of a step must come back with. A broker whose last restart
-// was never verified is held to its identity before that restart, so that a revert can restore
-// it, and a new plan does not accept the fault.
+// Identities returns the identity that each broker of a step must have after its restart. If a
+// broker's last restart was never verified, the identity from before that restart applies, so that
+// a revert can restore it and a new plan does not accept the fault.
 func Identities(s record.State, step plan.Step, snap facts.Snapshot, contents planner.Contents) map[int32]gates.Identity {
 	if !ComparesConfigs(step) {
 		return nil

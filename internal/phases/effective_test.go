@@ -12,8 +12,9 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// A step that an earlier release opened has nothing to compare with, and goes on.
-func TestAStepOfAnEarlierReleaseOpensWithoutSettings(t *testing.T) {
+// A step that an earlier release opened has no recorded configs and continues without the
+// comparison.
+func TestEffectiveConfigs_SkipsAStepOfAnEarlierRelease(t *testing.T) {
 	s := record.New()
 	s.Run = &record.Run{Plan: plan.Plan{Steps: []plan.Step{{ID: "roll-broker-1", Kind: plan.Roll, Batch: []int32{1}, Done: []string{gates.Running}}}}, OpenedAtOf: map[string]time.Time{}}
 	var body record.Body
@@ -29,7 +30,7 @@ func TestAStepOfAnEarlierReleaseOpensWithoutSettings(t *testing.T) {
 	}
 }
 
-func TestAStepRemembersWhatItsFilesChange(t *testing.T) {
+func TestEffectiveConfigs_RecordsRewrittenKeys(t *testing.T) {
 	id := int32(1)
 	step := plan.Step{Done: []string{gates.SettingsInForce}, Mode: cluster.KRaft, Actions: []plan.Action{{Kind: plan.Write, Node: &id, After: "new"}}}
 	snap := facts.Snapshot{

@@ -8,16 +8,16 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// A replica that comes back into sync after an election has missed it, and so
-// has whatever the controller did not get to: the election is held again.
+// The preferred leader election is repeated, because it misses replicas that rejoin the ISR later
+// and partitions that the controller did not process.
 const (
-	electEvery    = time.Minute
-	mostElections = 10
+	electionInterval   = time.Minute
+	maxLeaderElections = 10
 )
 
-// electsAgain repeats an election that left partitions with another leader.
+// electsAgain repeats an election that left partitions without their preferred leader.
 func electsAgain(s record.State, step plan.Step, in Situation, now time.Time) (Decision, bool) {
-	if step.Kind != plan.Elect || in.Draining || now.Sub(s.Run.LastEffect) < electEvery {
+	if step.Kind != plan.Elect || in.Draining || now.Sub(s.Run.LastEffect) < electionInterval {
 		return Decision{}, false
 	}
 	v, ok := in.Judgement.Verdict(gates.PreferredLed)
@@ -25,7 +25,7 @@ func electsAgain(s record.State, step plan.Step, in Situation, now time.Time) (D
 		return Decision{}, false
 	}
 	for _, a := range step.Actions {
-		if a.Kind == plan.ElectPreferred && s.Run.Actions[a.ID].Tries < mostElections {
+		if a.Kind == plan.ElectPreferred && s.Run.Actions[a.ID].Tries < maxLeaderElections {
 			return Decision{Verb: Act, Step: step, Actions: []plan.Action{a}, Why: "repeating the election: " + v.Evidence}, true
 		}
 	}

@@ -10,13 +10,13 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// blocking fills in the headline of a block, made where its cause is known.
+// blocking returns b with its headline and reason set by the caller, which knows the cause.
 func blocking(b record.Blocked, headline, why string) record.Blocked {
 	b.Headline, b.Why = headline, why
 	return b
 }
 
-// called is a node as a headline names it.
+// called returns a node's name for use in a headline.
 func called(inv cluster.Inventory, id int32) string {
 	if n, ok := inv.Node(id); ok {
 		return n.Name()
@@ -24,7 +24,7 @@ func called(inv cluster.Inventory, id int32) string {
 	return fmt.Sprintf("node %d", id)
 }
 
-// failedTo says in a few words which action did not succeed.
+// failedTo returns the headline for a failed action.
 func failedTo(a plan.Action, inv cluster.Inventory) string {
 	node := "a node"
 	if a.Node != nil {
@@ -80,7 +80,7 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 	}
 }
 
-// whereToLook begins the advice for an action that did not succeed.
+// whereToLook returns the first part of the advice for a failed action.
 func whereToLook(a plan.Action, inv cluster.Inventory) string {
 	switch {
 	case a.Kind == plan.Stop && a.Node != nil:
@@ -94,7 +94,7 @@ func whereToLook(a plan.Action, inv cluster.Inventory) string {
 	}
 }
 
-// fault is the headline of a gate that fails.
+// fault returns the headline for a failing gate.
 func fault(gate string) string {
 	info, _ := gates.Describe(gate)
 	return info.Fault

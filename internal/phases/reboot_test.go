@@ -12,9 +12,9 @@ import (
 	"migrator/internal/revert"
 )
 
-// Two controllers that nobody had enabled took the majority away, one reboot after
-// the other. After a way back nothing starts them.
-func TestControllersComeBackAfterARebootUntilAWayBack(t *testing.T) {
+// Controllers must be enabled at boot, or two successive reboots cost the quorum its majority. A
+// revert must disable them again.
+func TestControllers_StartAtBootUntilReverted(t *testing.T) {
 	in := inputs(cluster.Initial, atRest())
 	for i, n := range in.Migration.Nodes {
 		if n.Role == cluster.Controller {

@@ -13,8 +13,8 @@ import (
 	"migrator/internal/phases/planner"
 )
 
-// boundToOne is a controller's file as the first release wrote it.
-func boundToOne(id int32) string {
+// firstReleaseFile returns a controller's properties file as the first release wrote it.
+func firstReleaseFile(id int32) string {
 	return fmt.Sprintf(`process.roles=controller
 node.id=%[1]d
 controller.quorum.voters=3001@c3001:9093,3002@c3002:9093,3003@c3003:9093
@@ -28,13 +28,14 @@ log.dirs=/meta/%[1]d
 `, id)
 }
 
-// The first release approved a plan and was replaced before it wrote the files.
-func TestAPlanOfTheFirstReleaseGoesOnAsApproved(t *testing.T) {
+// The plan was approved under the first release, and migrator was upgraded before it wrote the
+// files.
+func TestFirstRelease_PlanContinuesAsApproved(t *testing.T) {
 	snap := atRest()
 	p := built(t, cluster.Initial, snap).Plan
 	for i, a := range provisionStep(t, p).Actions {
 		if a.Kind == plan.Write {
-			provisionStep(t, p).Actions[i].After = sum([]byte(boundToOne(*a.Node)))
+			provisionStep(t, p).Actions[i].After = sum([]byte(firstReleaseFile(*a.Node)))
 		}
 	}
 	s := begin(t).approved(p).s
@@ -48,10 +49,10 @@ func TestAPlanOfTheFirstReleaseGoesOnAsApproved(t *testing.T) {
 	}
 }
 
-// Its files are in use: what comes later takes the flag and ZooKeeper out, or
-// puts them back, and touches nothing else.
-func TestControllersOfTheFirstReleaseKeepTheirFiles(t *testing.T) {
-	snap, want := dualWriting(), boundToOne(3001)
+// The first release's files are in use. Later plans only remove or restore
+// zookeeper.metadata.migration.enable and zookeeper.connect.
+func TestFirstRelease_ControllersKeepTheirFiles(t *testing.T) {
+	snap, want := dualWriting(), firstReleaseFile(3001)
 	snap.Files[3001] = known(facts.File{Exists: true, SHA256: sum([]byte(want)), Content: []byte(want), Mode: cluster.KRaftMigrating})
 	n, _ := migration().Node(3001)
 	b := planner.Builder{In: planner.Inputs{Migration: migration(), Snapshot: snap}, Contents: map[string][]byte{}}
@@ -63,13 +64,13 @@ func TestControllersOfTheFirstReleaseKeepTheirFiles(t *testing.T) {
 	if got := string(b.Contents[after]); got != finalized {
 		t.Errorf("finalize writes\n%s", configgen.Diff("x", []byte(finalized), []byte(got)))
 	}
-	// Somebody's own listeners, without an advertised address.
-	flagless := strings.NewReplacer("c3001:9093\ninter", ":9093\ninter", "3001\nc", "3003\nc", "meta/3001", "meta/3003").Replace(finalized)
+	// The operator set custom listeners without an advertised address.
+	migrationDisabled := strings.NewReplacer("c3001:9093\ninter", ":9093\ninter", "3001\nc", "3003\nc", "meta/3001", "meta/3003").Replace(finalized)
 	snap.API[3003] = known(facts.API{DescribeQuorum: true})
-	snap.Files[3003] = known(facts.File{Exists: true, SHA256: sum([]byte(flagless)), Content: []byte(flagless), Mode: cluster.KRaft})
-	way := back(t, migrated(t).s, snap, cluster.Load)
-	got := string(way.Contents[way.Plan.Steps[0].Writes(3003)])
-	if want := flagless + "zookeeper.metadata.migration.enable=true\nzookeeper.connect=zk:2181\n"; got != want {
+	snap.Files[3003] = known(facts.File{Exists: true, SHA256: sum([]byte(migrationDisabled)), Content: []byte(migrationDisabled), Mode: cluster.KRaft})
+	reverted := back(t, migrated(t).s, snap, cluster.Load)
+	got := string(reverted.Contents[reverted.Plan.Steps[0].Writes(3003)])
+	if want := migrationDisabled + "zookeeper.metadata.migration.enable=true\nzookeeper.connect=zk:2181\n"; got != want {
 		t.Errorf("the flag comes back with\n%s", configgen.Diff("x", []byte(want), []byte(got)))
 	}
 }

@@ -8,14 +8,14 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// A gate that is unknown for a moment is no pause that anybody is told of.
-func TestAPauseIsToldOnceItLasts(t *testing.T) {
+// A gate that does not pass for only a moment is not reported as a pause.
+func TestSoakClock_ReportsOnlySustainedPauses(t *testing.T) {
 	k := beginSoak(t)
-	for _, look := range []struct {
-		what   string
-		after  time.Duration
-		judged gates.Judgement
-		stands bool
+	for _, tt := range []struct {
+		name    string
+		after   time.Duration
+		results gates.Judgement
+		paused  bool
 	}{
 		{"it counts", 0, good(), false},
 		{"it still counts", poll, good(), false},
@@ -26,9 +26,9 @@ func TestAPauseIsToldOnceItLasts(t *testing.T) {
 		{"all that was counted is void", poll, bad(gates.Parity, gates.Fail), true},
 		{"it begins anew", poll, good(), false},
 	} {
-		k.seen(look.after, look.judged)
-		if stands, known := k.clock.Stands(k.b.s, k.now); stands != look.stands || !known {
-			t.Errorf("%s: stands %v, known %v", look.what, stands, known)
+		k.seen(tt.after, tt.results)
+		if paused, known := k.clock.Stands(k.b.s, k.now); paused != tt.paused || !known {
+			t.Errorf("%s: stands %v, known %v", tt.name, paused, known)
 		}
 	}
 	if _, known := k.clock.Stands(record.New(), k.now); known {

@@ -25,10 +25,10 @@ const quickGates = "    gates: {good_polls: 2, poll_interval: 1s, step_timeout: 
 // The example of docs/containers.md. Broker 3 has its variables in
 // an env_file: the first attempt overrides them through Compose, and the second edits that file.
 func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
-	wantsHosts(t)
+	requireHosts(t)
 	m, dir := startCompose(t, "../../docs/examples/compose/compose.yaml", confluentImage())
 	load := m.startWorkload(m.dialService, kgo.SeedBrokers("kafka-1:9092", "kafka-2:9092"))
-	example := strings.ReplaceAll(m.manual("examples/compose/migrations.yaml"), "/srv/kafka", dir)
+	example := strings.ReplaceAll(m.readDoc("examples/compose/migrations.yaml"), "/srv/kafka", dir)
 	m.on("ops", "cd "+dir, `for id in 1 2 3; do docker compose exec -T kafka-$id cat /etc/kafka/kafka.properties > kafka-$id/server.properties; done`)
 
 	m.put("ops", config, example+quickGates)
@@ -47,14 +47,14 @@ func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
 	}
 	m.on("ops", "cd "+dir, "mv kafka-2/server.properties.whole kafka-2/server.properties", "mv compose.yaml.whole compose.yaml")
 	t.Log(m.migrator(0, "preflight", "--config", config))
-	m.servesBesideEngine()
+	m.startServiceInContainer()
 	m.drive(15*time.Minute, atRest(cluster.DualWrite))
 
 	ids := m.on("ops", "cd "+dir, "docker compose ps -q | sort")
 	if after := m.on("ops", "cd "+dir, "docker compose up -d", "docker compose ps -q | sort"); after != ids {
 		t.Error("a plain `docker compose up` has recreated containers, so it does not see the delivered configs")
 	}
-	m.goesBack()
+	m.revertToInitial()
 	for id := 1; id <= 3; id++ {
 		env := m.on("ops", "cd "+dir, fmt.Sprintf("docker compose exec -T kafka-%d env", id))
 		if strings.Contains(env, "CONTROLLER") || !strings.Contains(env, "CLUSTER_ID=\n") || !strings.Contains(env, "KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181/kafka") {
@@ -65,7 +65,7 @@ func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
 	byEnvFile := strings.ReplaceAll(indent(4, m.block("containers.md", "env_file: ")), "/srv/kafka", dir)
 	m.put("ops", config, strings.Replace(example, "    brokers:\n      - {id: 1-3, host: \"kafka-{id}\"}\n", byEnvFile, 1)+quickGates)
 	m.on("ops", "pkill -x migrator", "while pgrep -x migrator; do sleep 0.2; done")
-	m.servesBesideEngine()
+	m.startServiceInContainer()
 	m.drive(15*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Finished })
 	env := m.on("ops", "cat "+dir+"/kafka-3/kafka.env")
 	if strings.Contains(env, "ZOOKEEPER") || !strings.HasPrefix(env, "# broker 3\n") || !strings.Contains(env, "KAFKA_HEAP_OPTS=-Xmx400m\n") {
@@ -78,7 +78,7 @@ func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
 }
 
 // returnToComposeFile does without the override, and gives a broker a new container and another an empty volume.
-func (m *machines) returnToComposeFile(dir string, load *workload) {
+func (m *hostCluster) returnToComposeFile(dir string, load *workload) {
 	m.on("ops", "pkill -x migrator", "cd "+dir, "docker compose --profile kraft config | sed '/profiles:/,+1d' > merged.yaml", "mv merged.yaml compose.yaml", "rm compose.override.yaml")
 	for _, step := range [][2]string{{"kafka-1", "true"}, {"kafka-2", "find kafka-2/data -mindepth 1 -delete"}} {
 		service := step[0]
@@ -92,14 +92,14 @@ func (m *machines) returnToComposeFile(dir string, load *workload) {
 // Bitnami's image prefers aliases to the variables that migrator delivers, and generates keys
 // that no variable can spell. One container also fails to start during a roll.
 func TestCompose_BitnamiWithAliasesAndSASL(t *testing.T) {
-	wantsHosts(t)
+	requireHosts(t)
 	m, dir := startCompose(t, "testdata/bitnami.yaml", bitnamiImage())
 	load := m.startWorkload(m.dialService, kgo.SeedBrokers("kafka-1:9092", "kafka-2:9092"))
 	m.on("ops", "cd "+dir, `for id in 1 2 3; do docker compose exec -T kafka-$id cat /opt/bitnami/kafka/config/server.properties > kafka-$id/server.properties; done`)
-	example := strings.NewReplacer("/srv/kafka", dir, "2181/kafka", "2181", "prefix: KAFKA_", "prefix: KAFKA_CFG_", "=kafka-storage", "=kafka-storage.sh").Replace(m.manual("examples/compose/migrations.yaml"))
+	example := strings.NewReplacer("/srv/kafka", dir, "2181/kafka", "2181", "prefix: KAFKA_", "prefix: KAFKA_CFG_", "=kafka-storage", "=kafka-storage.sh").Replace(m.readDoc("examples/compose/migrations.yaml"))
 	m.put("ops", config, example+quickGates)
 	t.Log(m.migrator(0, "preflight", "--config", config))
-	m.servesBesideEngine()
+	m.startServiceInContainer()
 	m.drive(15*time.Minute, atRest(cluster.Load))
 
 	// A mount that is edited after preflight must block the roll before the broker is stopped.
@@ -143,9 +143,9 @@ func bitnamiImage() vendorImage {
 }
 
 // startCompose starts the brokers of a Compose file, ZooKeeper, and ops, where migrator runs.
-func startCompose(t *testing.T, file string, vendor vendorImage) (m *machines, dir string) {
+func startCompose(t *testing.T, file string, vendor vendorImage) (m *hostCluster, dir string) {
 	t.Helper()
-	m = &machines{engine: startEngine(t)}
+	m = &hostCluster{engine: startEngine(t)}
 	m.restartBroker = func(id int) { m.do("restart", "-t", "120", fmt.Sprintf("kafka-kafka-%d-1", id)) }
 	denyNames(t)
 	dir = filepath.Join(t.TempDir(), "kafka")
@@ -173,13 +173,13 @@ func startCompose(t *testing.T, file string, vendor vendorImage) (m *machines, d
 		must(t, os.Chown(filepath.Join(dir, folder), 1000, 1000))
 	}
 	must(t, os.WriteFile(filepath.Join(dir, "compose.yaml"), definition, 0o644))
-	must(t, os.WriteFile(filepath.Join(dir, "kafka-3", "kafka.env"), []byte(m.manual("examples/compose/kafka-3/kafka.env")), 0o644))
+	must(t, os.WriteFile(filepath.Join(dir, "kafka-3", "kafka.env"), []byte(m.readDoc("examples/compose/kafka-3/kafka.env")), 0o644))
 	client, err := exec.LookPath("docker")
 	must(t, err)
 	socket := strings.TrimPrefix(m.socket, "unix://")
 	m.do("run", "-d", "--init", "--name", "ops", "-v", dir+":"+dir, "-v", filepath.Dir(socket)+":/engine", "-e", "DOCKER_HOST=unix:///engine/"+filepath.Base(socket),
 		"-v", client+":/usr/local/bin/docker:ro", "-v", tool(t, "docker-compose")+":/usr/local/lib/docker/cli-plugins/docker-compose:ro",
-		"-v", builtMigrator(t)+":/usr/local/bin/migrator:ro", image, "sleep", "infinity")
+		"-v", buildMigrator(t)+":/usr/local/bin/migrator:ro", image, "sleep", "infinity")
 	t.Cleanup(func() {
 		if t.Failed() {
 			out, _ := m.try("exec", "ops", "sh", "-c", "tail -20 /root/serve.log; cd "+dir+"; cat compose.override.yaml; docker compose --profile kraft logs --tail=4")
@@ -212,7 +212,7 @@ func denyNames(t *testing.T) {
 }
 
 // dialService reaches a service at the address that its container has now.
-func (m *machines) dialService(ctx context.Context, network, address string) (net.Conn, error) {
+func (m *hostCluster) dialService(ctx context.Context, network, address string) (net.Conn, error) {
 	name, port, _ := strings.Cut(address, ":")
 	ip, err := m.try("inspect", "--format={{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", "kafka-"+name+"-1")
 	if ip = strings.TrimSpace(ip); err != nil || net.ParseIP(ip) == nil {
@@ -238,8 +238,8 @@ func imageRoot(t testing.TB, libs string) string {
 // tool is a program from conda-forge, which tools.sh installs.
 func tool(t testing.TB, name string) string {
 	t.Helper()
-	installing.Lock()
-	defer installing.Unlock()
+	installMu.Lock()
+	defer installMu.Unlock()
 	cmd := exec.CommandContext(t.Context(), "sh", "tools.sh")
 	cmd.Stderr = os.Stderr
 	bin, err := cmd.Output()
@@ -248,9 +248,9 @@ func tool(t testing.TB, name string) string {
 }
 
 // block is the YAML block of a page of the manual that contains a text.
-func (m *machines) block(page, text string) string {
+func (m *hostCluster) block(page, text string) string {
 	m.t.Helper()
-	for _, block := range strings.Split(m.manual(page), "\n```yaml\n")[1:] {
+	for _, block := range strings.Split(m.readDoc(page), "\n```yaml\n")[1:] {
 		if block, _, _ = strings.Cut(block, "\n```"); strings.Contains(block, text) {
 			return block + "\n"
 		}

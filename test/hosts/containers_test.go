@@ -13,68 +13,67 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// kafkaImage is the one that the guide's recipe names: here the hosts' system.
+// kafkaImage is the image name in the manual's example. The test tags the host image with it.
 const kafkaImage = "apache/kafka:3.9.2"
 
-// containerUser is nobody's name, as in most images.
+// containerUser has no user name, as in most images.
 const containerUser = "1234:1234"
 
-// TestContainersGoForwardAndBack: each node is a container whose folders have other
-// names inside, described by the recipes of the guide as they stand there. One
-// broker is reached through a container beside it. In the end the engine restarts,
-// as it does with its machine.
-func TestContainersGoForwardAndBack(t *testing.T) {
-	wantsHosts(t)
-	m := startContainers(t, builtMigrator(t))
+// Each node is a container whose directories are mounted at different paths, configured with the
+// manual's unmodified examples. One broker is accessed through a sidecar. At the end, the container
+// engine restarts, as it does in a host reboot.
+func TestContainers_MigrateRevert(t *testing.T) {
+	requireHosts(t)
+	m := startContainers(t, buildMigrator(t))
 	t.Log(m.migrator(0, "preflight", "payments", "--config", config))
-	m.servesBesideEngine()
+	m.startServiceInContainer()
 	m.drive(20*time.Minute, atRest(cluster.DualWrite))
-	m.goesBack()
+	m.revertToInitial()
 	m.drive(20*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Finished })
-	m.restarts()
-	m.until("a topic can be made after the engine restarted", 3*time.Minute, func() bool { return m.makesTopic("after-the-restart") == nil })
+	m.restartDaemon()
+	m.until("a topic can be made after the engine restarted", 3*time.Minute, func() bool { return m.createTopic("after-the-restart") == nil })
 }
 
-// startContainers runs a cluster of containers, and ops, which sees their folders
-// and the engine.
-func startContainers(t testing.TB, binary string) *machines {
+// startContainers starts a containerized cluster, and ops, which can access the nodes' directories
+// and the container engine.
+func startContainers(t testing.TB, binary string) *hostCluster {
 	t.Helper()
-	m := &machines{engine: startEngine(t), names: []string{"z1", "kafka-1", "kafka-2", "kafka-3", "kafka-3001", "kafka-3002", "kafka-3003", "ops"},
+	m := &hostCluster{engine: startEngine(t), names: []string{"z1", "kafka-1", "kafka-2", "kafka-3", "kafka-3001", "kafka-3002", "kafka-3003", "ops"},
 		bootstrap: []string{"kafka-1:9092", "kafka-2:9092", "kafka-3:9092"}}
 	m.restartBroker = func(id int) { m.do("restart", "-t", "120", fmt.Sprint("kafka-", id)) }
 	m.do("tag", image, kafkaImage)
-	m.wires()
-	srv, kafka := t.TempDir(), m.software()
+	m.createNetwork()
+	srv, kafka := t.TempDir(), m.createKafkaHome()
 	for i, name := range m.names {
 		inside := "/kafka"
-		outside := m.folder(srv, name)
-		args := append(m.identity(i), "-v", outside+":"+inside, "--user", containerUser, "--restart", "unless-stopped", "-v", kafka+":/opt/kafka:ro", kafkaImage)
+		outside := m.subdir(srv, name)
+		args := append(m.networkArgs(i), "-v", outside+":"+inside, "--user", containerUser, "--restart", "unless-stopped", "-v", kafka+":/opt/kafka:ro", kafkaImage)
 		switch {
 		case name == "ops":
 			m.startOps(i, srv, kafka, binary)
 		case name == "z1":
-			m.do(append([]string{"run", "-d"}, java(args, "org.apache.zookeeper.server.quorum.QuorumPeerMain", inside+"/zookeeper.properties")...)...)
+			m.do(append([]string{"run", "-d"}, javaCommand(args, "org.apache.zookeeper.server.quorum.QuorumPeerMain", inside+"/zookeeper.properties")...)...)
 		case strings.HasPrefix(name, "kafka-300"):
-			m.do(append([]string{"create"}, java(args, "kafka.Kafka", inside+"/controller.properties")...)...)
+			m.do(append([]string{"create"}, javaCommand(args, "kafka.Kafka", inside+"/controller.properties")...)...)
 		default:
-			m.do(append([]string{"run", "-d"}, java(args, "kafka.Kafka", inside+"/server.properties")...)...)
+			m.do(append([]string{"run", "-d"}, javaCommand(args, "kafka.Kafka", inside+"/server.properties")...)...)
 		}
 		t.Cleanup(func() { m.do("rm", "-f", name) })
 	}
 	m.do("run", "-d", "--name", "kafka-3-files", "--volumes-from", "kafka-3", "--restart", "unless-stopped", kafkaImage, "sleep", "infinity")
 	t.Cleanup(func() { m.do("rm", "-f", "kafka-3-files") })
-	m.until("three brokers serve", 3*time.Minute, func() bool { return m.makesTopic("before") == nil })
+	m.until("three brokers serve", 3*time.Minute, func() bool { return m.createTopic("before") == nil })
 	return m
 }
 
-func java(args []string, class, file string) []string {
+func javaCommand(args []string, class, file string) []string {
 	args = append(args, strings.Fields("java -Xmx300m "+quickStart)...)
 	return append(args, "-Dkafka.logs.dir=/kafka/logs",
 		"-Dlog4j.configuration=file:/kafka/log4j.properties", "-cp", "/opt/kafka/libs/*", class, file)
 }
 
-// folder is what a container has on its machine, made before it.
-func (m *machines) folder(srv, name string) string {
+// createNodeDir creates the host directory that a container will mount.
+func (m *hostCluster) subdir(srv, name string) string {
 	m.t.Helper()
 	dir := filepath.Join(srv, name)
 	files := map[string]string{"log4j.properties": log4j}
@@ -85,8 +84,8 @@ func (m *machines) folder(srv, name string) string {
 		files["server.properties"] = fmt.Sprintf("broker.id=%s\nlisteners=PLAINTEXT://:9092\nadvertised.listeners=PLAINTEXT://%s:9092\nlog.dirs=/kafka/data\nnum.partitions=3\ndefault.replication.factor=3\n"+
 			"min.insync.replicas=2\noffsets.topic.replication.factor=3\ntransaction.state.log.replication.factor=3\ntransaction.state.log.min.isr=2\nzookeeper.connect=z1:2181/kafka\ninter.broker.protocol.version=3.9\n", id, name)
 	}
-	for _, folder := range []string{"data", "logs"} {
-		if err := os.MkdirAll(filepath.Join(dir, folder), 0o755); err != nil {
+	for _, subdir := range []string{"data", "logs"} {
+		if err := os.MkdirAll(filepath.Join(dir, subdir), 0o755); err != nil {
 			m.t.Fatal(err)
 		}
 	}
@@ -95,34 +94,35 @@ func (m *machines) folder(srv, name string) string {
 			m.t.Fatal(err)
 		}
 	}
-	if said, err := exec.CommandContext(m.t.Context(), "chown", "-R", containerUser, dir).CombinedOutput(); err != nil {
-		m.t.Fatalf("chown: %v: %s", err, said)
+	if output, err := exec.CommandContext(m.t.Context(), "chown", "-R", containerUser, dir).CombinedOutput(); err != nil {
+		m.t.Fatalf("chown: %v: %s", err, output)
 	}
 	return dir
 }
 
-// startOps: a machine with the engine's client, its socket and /srv, where migrator runs.
-func (m *machines) startOps(i int, srv, kafka, binary string) {
+// startOps starts the container that runs migrator, with the Docker client, the engine's socket and
+// /srv.
+func (m *hostCluster) startOps(i int, srv, kafka, binary string) {
 	m.t.Helper()
 	client, err := exec.LookPath("docker")
 	if err != nil {
 		m.t.Fatal(err)
 	}
 	socket := strings.TrimPrefix(m.socket, "unix://")
-	m.do(append(append([]string{"run", "-d"}, m.identity(i)...), "--restart", "unless-stopped", "-v", srv+":/srv", "-v", kafka+":/opt/kafka:ro",
+	m.do(append(append([]string{"run", "-d"}, m.networkArgs(i)...), "--restart", "unless-stopped", "-v", srv+":/srv", "-v", kafka+":/opt/kafka:ro",
 		"-v", filepath.Dir(socket)+":/engine", "-e", "DOCKER_HOST=unix:///engine/"+filepath.Base(socket),
 		"-v", client+":/usr/local/bin/docker:ro", "-v", binary+":/usr/local/bin/migrator:ro", kafkaImage, "sleep", "infinity")...)
-	m.put("ops", "/usr/local/bin/kafka-container", m.manual("examples/kafka-container"))
+	m.put("ops", "/usr/local/bin/kafka-container", m.readDoc("examples/kafka-container"))
 	m.on("ops", "chmod +x /usr/local/bin/kafka-container")
-	beside := indent(8, m.block("nodes.md", "kafka-container"))
+	sidecar := indent(8, m.block("nodes.md", "kafka-container"))
 	var brokers, controllers strings.Builder
 	for id := 1; id <= 3; id++ {
 		fmt.Fprintf(&brokers, "      - id: %[1]d\n        host: kafka-%[1]d\n", id)
 		fmt.Fprintf(&controllers, "      - {id: 300%[1]d, host: kafka-300%[1]d}\n", id)
 	}
 	m.put("ops", config, "migrations:\n  - name: payments\n    zookeeper: {connect: \"z1:2181/kafka\"}\n    kafka: {version: 3.9.2, bootstrap: [\"kafka-1:9092\", \"kafka-2:9092\"]}\n"+
-		"    quorum: {mode: static, listener: {name: CONTROLLER, protocol: PLAINTEXT, port: 9093}}\n"+indent(4, m.manual("examples/containers.yaml"))+
-		"    brokers:\n"+brokers.String()+beside+
+		"    quorum: {mode: static, listener: {name: CONTROLLER, protocol: PLAINTEXT, port: 9093}}\n"+indent(4, m.readDoc("examples/containers.yaml"))+
+		"    brokers:\n"+brokers.String()+sidecar+
 		"        properties: /kafka/server.properties\n        log_dirs: [/kafka/data]\n        logs: [/kafka/logs/server.log, /kafka/logs/controller.log]\n"+
 		"    controllers:\n"+controllers.String()+
 		"    gates: {good_polls: 2, poll_interval: 1s, step_timeout: 5m}\n    soak: [{phase: dual-write, duration: 10s}]\n"+
@@ -130,14 +130,14 @@ func (m *machines) startOps(i int, srv, kafka, binary string) {
 	m.migrator(0, "validate", "--config", config)
 }
 
-func (m *machines) servesBesideEngine() {
+func (m *hostCluster) startServiceInContainer() {
 	m.t.Helper()
 	m.do("exec", "-d", "ops", "sh", "-c", "exec migrator serve --config "+config+" --data /root/data > /root/serve.log 2>&1")
 	m.until("the service answers", time.Minute, func() bool { _, err := m.status(); return err == nil })
 }
 
-// manual is a file of docs.
-func (m *machines) manual(name string) string {
+// readDoc returns a file from docs.
+func (m *hostCluster) readDoc(name string) string {
 	m.t.Helper()
 	text, err := os.ReadFile(filepath.Join("..", "..", "docs", name))
 	if err != nil {

@@ -1,6 +1,6 @@
-// Package hosts_test migrates machines as administrators have them: each has an
-// address of its own, systemd as its first process, sshd, a user with sudo, and
-// Kafka as units of the user kafka. `make hosts` runs it, `make nightly` too.
+// Package hosts_test migrates clusters on production-like hosts. Each host has its own address,
+// systemd as PID 1, sshd, a user with sudo, and Kafka units that run as the user kafka. `make
+// hosts` and `make nightly` run these tests.
 package hosts_test
 
 import (
@@ -20,14 +20,14 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// engine is a container engine of the tests' own. Its containers are the hosts:
-// killed they have lost their power, paused they hang.
+// engine is a private container engine whose containers act as hosts. Killing one simulates a power
+// loss, and pausing one simulates a hang.
 type engine struct {
 	t      testing.TB
 	daemon *exec.Cmd
-	run    string // its folder of this run
+	run    string // runtime directory of this test
 	socket string
-	cache  string // what the next run finds again: the system and the engine's images
+	cache  string // directory that keeps the root file system and images between runs
 	libs   string // Kafka's jars
 }
 
@@ -36,21 +36,21 @@ const image = "migrator-host"
 // gateway is this host's address on the engine's default bridge, and the containers' upstream DNS server.
 const gateway = "172.31.251.1"
 
-// packages are those of a small server.
+// packages lists the Debian packages of a minimal server.
 const packages = "systemd,systemd-sysv,dbus,openssh-server,sudo,procps,iproute2,rpm,openjdk-17-jre-headless"
 
-// startEngine starts an engine that ends with the test, and builds the hosts'
-// system once.
+// startEngine starts an engine that stops with the test, and builds the host image unless it is
+// cached.
 func startEngine(t testing.TB) *engine {
 	t.Helper()
 	e := newEngine(t)
-	e.starts()
-	t.Cleanup(e.ends)
+	e.startDaemon()
+	t.Cleanup(e.stopDaemon)
 	e.build(image, packages)
 	return e
 }
 
-// newEngine prepares its directories only.
+// newEngine prepares an engine's directories without starting it.
 func newEngine(t testing.TB) *engine {
 	t.Helper()
 	jars, err := lab.EnsureJars(t.Context(), "", os.Stderr)
@@ -70,7 +70,7 @@ func newEngine(t testing.TB) *engine {
 	return e
 }
 
-func (e *engine) starts() {
+func (e *engine) startDaemon() {
 	e.t.Helper()
 	log, err := os.Create(filepath.Join(e.cache, "engine.log"))
 	if err != nil {
@@ -86,8 +86,9 @@ func (e *engine) starts() {
 	e.until("the engine answers", time.Minute, func() bool { _, err := e.try("info"); return err == nil })
 }
 
-// ends takes all containers down; those with a restart policy come back with the engine.
-func (e *engine) ends() {
+// stopDaemon stops the engine and all containers. Containers with a restart policy start again with
+// the engine.
+func (e *engine) stopDaemon() {
 	e.t.Helper()
 	if err := errors.Join(e.daemon.Process.Signal(syscall.SIGTERM), e.daemon.Wait()); err != nil {
 		e.t.Error(err)
@@ -96,10 +97,10 @@ func (e *engine) ends() {
 	_ = syscall.Unmount(filepath.Join(e.run, "exec", "netns", "default"), syscall.MNT_DETACH)
 }
 
-func (e *engine) restarts() {
+func (e *engine) restartDaemon() {
 	e.t.Helper()
-	e.ends()
-	e.starts()
+	e.stopDaemon()
+	e.startDaemon()
 }
 
 func (e *engine) build(name, packages string) {
@@ -109,47 +110,47 @@ func (e *engine) build(name, packages string) {
 	if _, err := e.try("image", "inspect", cached); err == nil {
 		return
 	}
-	e.do("import", e.system(packages), cached)
+	e.do("import", e.archive(packages), cached)
 }
 
-// installing serializes what parallel tests install into .lab.
-var installing sync.Mutex
+// installMu serializes installations into .lab by parallel tests.
+var installMu sync.Mutex
 
-// system returns an archive of a root file system with the packages.
-func (e *engine) system(packages string) string {
+// rootFS returns the path of a root file system archive that contains the packages.
+func (e *engine) archive(packages string) string {
 	e.t.Helper()
-	installing.Lock()
-	defer installing.Unlock()
-	system := filepath.Join(e.cache, fmt.Sprintf("system-%08x.tar", crc32.ChecksumIEEE([]byte(packages))))
-	if _, err := os.Stat(system); err != nil {
+	installMu.Lock()
+	defer installMu.Unlock()
+	archive := filepath.Join(e.cache, fmt.Sprintf("system-%08x.tar", crc32.ChecksumIEEE([]byte(packages))))
+	if _, err := os.Stat(archive); err != nil {
 		e.t.Log("building the hosts' system from packages, once")
-		aside := system + ".new"
-		if said, err := exec.CommandContext(e.t.Context(), "mmdebstrap", "--quiet", "--variant=minbase", "--include="+packages, "--format=tar", "bookworm", aside).CombinedOutput(); err != nil {
-			e.t.Fatalf("mmdebstrap: %v: %s", err, said)
+		tmp := archive + ".new"
+		if output, err := exec.CommandContext(e.t.Context(), "mmdebstrap", "--quiet", "--variant=minbase", "--include="+packages, "--format=tar", "bookworm", tmp).CombinedOutput(); err != nil {
+			e.t.Fatalf("mmdebstrap: %v: %s", err, output)
 		}
-		if err := os.Rename(aside, system); err != nil {
+		if err := os.Rename(tmp, archive); err != nil {
 			e.t.Fatal(err)
 		}
 	}
-	return system
+	return archive
 }
 
-// try runs a command of the engine.
+// try runs a docker command against the engine.
 func (e *engine) try(args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(e.t.Context()), 10*time.Minute)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "docker", args...)
 	cmd.Env = append(os.Environ(), "DOCKER_HOST="+e.socket)
-	var complaint strings.Builder
-	cmd.Stderr = &complaint
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		err = fmt.Errorf("docker %s: %w: %s%s", strings.Join(args, " "), err, out, complaint.String())
+		err = fmt.Errorf("docker %s: %w: %s%s", strings.Join(args, " "), err, out, stderr.String())
 	}
 	return string(out), err
 }
 
-// do is try where nothing may go wrong.
+// do is like try, but fails the test on an error.
 func (e *engine) do(args ...string) string {
 	e.t.Helper()
 	out, err := e.try(args...)
@@ -159,9 +160,9 @@ func (e *engine) do(args ...string) string {
 	return out
 }
 
-func (e *engine) until(what string, limit time.Duration, holds func() bool) {
+func (e *engine) until(what string, limit time.Duration, condition func() bool) {
 	e.t.Helper()
-	for deadline := time.Now().Add(limit); !holds(); {
+	for deadline := time.Now().Add(limit); !condition(); {
 		if time.Now().After(deadline) {
 			e.t.Fatalf("not within %s: %s", limit, what)
 		}

@@ -10,7 +10,7 @@ import (
 
 // expectFindings runs a preflight that must fail. want maps the code of each expected finding
 // to the place and the value that one of its items must name.
-func (m *machines) expectFindings(file string, want map[string]preflight.Item) {
+func (m *hostCluster) expectFindings(file string, want map[string]preflight.Item) {
 	m.t.Helper()
 	var report preflight.Report
 	must(m.t, json.Unmarshal([]byte(m.migrator(3, "preflight", "--config", file, "--json")), &report))

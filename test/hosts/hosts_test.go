@@ -12,47 +12,47 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// wantsHosts leaves a test to `make hosts` and `make nightly`: it installs a
-// container engine, and takes ten minutes.
-func wantsHosts(t *testing.T) {
+// requireHosts skips a test outside `make hosts` and `make nightly`, because it needs a container
+// engine and takes ten minutes.
+func requireHosts(t *testing.T) {
 	t.Helper()
 	if os.Getenv("MIGRATOR_HOSTS") == "" && os.Getenv("MIGRATOR_NIGHTLY") == "" {
 		t.Skip("runs in `make hosts` and `make nightly`")
 	}
 }
 
-func builtMigrator(t *testing.T) string {
+func buildMigrator(t *testing.T) string {
 	t.Helper()
 	binary := filepath.Join(t.TempDir(), "migrator")
 	build := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "migrator/cmd/migrator")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if said, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build migrator: %v\n%s", err, said)
+	if output, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("build migrator: %v\n%s", err, output)
 	}
 	return binary
 }
 
-// TestMachinesGoForwardAndBack: by ssh and sudo, with nothing prepared but what
-// the manual names, from `migrator init` to dual-write, back to plain ZooKeeper,
-// and to the end. Then each machine is rebooted in turn, and all of it serves.
-func TestMachinesGoForwardAndBack(t *testing.T) {
-	wantsHosts(t)
-	m := startMachines(t, builtMigrator(t))
-	m.describes("z1", "z2", "z3")
+// The test uses SSH and sudo, with only the preparation that the manual describes. It goes from
+// `migrator init` to dual-write, reverts to ZooKeeper mode, and then completes the migration.
+// Finally, the cluster must still work after each host has rebooted in turn.
+func TestHosts_MigrateAndRevert(t *testing.T) {
+	requireHosts(t)
+	m := startHosts(t, buildMigrator(t))
+	m.writeConfig("z1", "z2", "z3")
 	m.namesFaultyUnits()
 	t.Log(m.migrator(0, "preflight", "payments", "--config", config))
-	m.serves()
+	m.startService()
 	m.drive(15*time.Minute, atRest(cluster.DualWrite))
-	m.isAQuietGuest()
-	m.goesBack()
+	m.checkIdleFootprint()
+	m.revertToInitial()
 	m.drive(20*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Finished })
 	for _, name := range m.names[:6] {
-		m.reboots(name)
+		m.powerCycle(name)
 	}
-	m.until("a topic can be made after every machine was rebooted", 3*time.Minute, func() bool { return m.makesTopic("after-the-reboots") == nil })
+	m.until("a topic can be made after every machine was rebooted", 3*time.Minute, func() bool { return m.createTopic("after-the-reboots") == nil })
 }
 
-func (m *machines) beginRevert() {
+func (m *hostCluster) beginRevert() {
 	m.t.Helper()
 	shown := m.migrator(4, "revert", "payments", "--to", "initial", "--json")
 	_, digest, _ := strings.Cut(shown, `"digest": "`)
@@ -60,8 +60,8 @@ func (m *machines) beginRevert() {
 	m.migrator(0, "revert", "payments", "--to", "initial", "--digest", digest, "--confirm", "payments")
 }
 
-// goesRevert to ZooKeeper mode by the digest that is shown.
-func (m *machines) goesBack() {
+// revertToInitial approves the revert with the displayed digest and waits for ZooKeeper mode.
+func (m *hostCluster) revertToInitial() {
 	m.t.Helper()
 	m.beginRevert()
 	m.until("it is back in plain ZooKeeper", 10*time.Minute, func() bool {
@@ -76,36 +76,35 @@ func (m *machines) goesBack() {
 	})
 }
 
-// TestMachinesGoThroughBadDays: on the way forward logs are rotated and /tmp is
-// swept, a controller's and a broker's machine lose their power in the middle of a
-// roll, updates restart a broker, one machine hangs, and a network cable is pulled.
-// Nobody does anything about it but what a status asks for.
-func TestMachinesGoThroughBadDays(t *testing.T) {
-	wantsHosts(t)
-	m := startMachines(t, builtMigrator(t))
-	m.describes("z1", "z2", "z3")
-	m.serves()
+// During the migration, server logs are rotated, /tmp is cleaned, a controller host and a broker
+// host lose power in a rolling restart, an OS update restarts a broker, one host hangs, and another
+// is disconnected. The operator does only what the status asks for.
+func TestHosts_SurviveFaults(t *testing.T) {
+	requireHosts(t)
+	m := startHosts(t, buildMigrator(t))
+	m.writeConfig("z1", "z2", "z3")
+	m.startService()
 	m.drive(10*time.Minute, atRest(cluster.Initial))
 	m.during("load", func() {
 		for _, host := range m.names[:6] {
 			m.on(host, "for f in /var/log/kafka/*/*.log; do cp $f $f.1; : > $f; done", "rm -rf /tmp/* /tmp/.[!.]*")
 		}
 	})
-	m.during("load", func() { m.reboots("z2") })
-	m.during("load", func() { m.reboots("k3") })
-	m.goesOn(atRest(cluster.Load))
+	m.during("load", func() { m.powerCycle("z2") })
+	m.during("load", func() { m.powerCycle("k3") })
+	m.driveWithRetries(atRest(cluster.Load))
 	m.restartBroker(2)
 	m.during("hybrid", func() {
 		m.do("pause", "k1")
-		m.waits(20 * time.Second)
+		m.sleep(20 * time.Second)
 		m.do("unpause", "k1")
 	})
 	m.during("hybrid", func() {
-		m.do("network", "disconnect", wire, "z1")
-		m.waits(45 * time.Second)
-		m.do("network", "connect", "--ip", m.address(0), wire, "z1")
+		m.do("network", "disconnect", networkName, "z1")
+		m.sleep(45 * time.Second)
+		m.do("network", "connect", "--ip", m.address(0), networkName, "z1")
 	})
-	s := m.goesOn(atRest(cluster.DualWrite))
+	s := m.driveWithRetries(atRest(cluster.DualWrite))
 	if s.Canary == nil || s.Canary.Lost != 0 || s.Canary.Acked == 0 {
 		t.Errorf("canary %+v, want records and none lost", s.Canary)
 	}

@@ -16,7 +16,7 @@ import (
 // The Containerfile is built as it is. So that the test needs no registry, its two base
 // images are made locally from Debian's packages and this host's Go toolchain.
 func TestImage_Serves(t *testing.T) {
-	wantsHosts(t)
+	requireHosts(t)
 	e := startEngine(t)
 	goBase, debianBase := baseImages(t)
 	e.build(debianBase, "passwd")
@@ -44,7 +44,7 @@ func TestImage_Serves(t *testing.T) {
 	}
 
 	file := filepath.Join(t.TempDir(), "migrations.yaml")
-	if err := os.WriteFile(file, []byte(somewhere), 0o644); err != nil {
+	if err := os.WriteFile(file, []byte(offlineClusterYAML), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("MIGRATOR_TOKEN", "a-token-for-this-test-only")

@@ -22,7 +22,7 @@ import (
 
 // kubeLab is a real Kubernetes cluster with the namespace kafka. migrator runs in its pod migrator-0.
 type kubeLab struct {
-	*machines
+	*hostCluster
 	dir, bin string
 	netns    string // the cluster's network namespace
 }
@@ -30,11 +30,11 @@ type kubeLab struct {
 func startKubernetes(t *testing.T) *kubeLab {
 	t.Helper()
 	e := newEngine(t)
-	k := &kubeLab{machines: &machines{engine: e}, dir: t.TempDir(), bin: filepath.Dir(tool(t, "kubectl"))}
+	k := &kubeLab{hostCluster: &hostCluster{engine: e}, dir: t.TempDir(), bin: filepath.Dir(tool(t, "kubectl"))}
 	k.cli = func(args ...string) (string, error) {
 		return k.attempt("", "kubectl", append([]string{"exec", "migrator-0", "--", "migrator"}, args...)...)
 	}
-	k.saveImages(e.system(packages))
+	k.saveImages(e.archive(packages))
 	if images := os.Getenv("MIGRATOR_IMAGES"); images != "" {
 		must(t, os.Symlink(images, filepath.Join(k.dir, "named.tar")))
 	}
@@ -77,7 +77,7 @@ func (k *kubeLab) saveImages(system string) {
 			k.t.Fatalf("%v: %v: %s", argv, err, said)
 		}
 	}
-	run("install", "-D", "-t", service+"/usr/local/bin", builtMigrator(k.t.(*testing.T)), filepath.Join(k.bin, "kubectl"), filepath.Join(k.bin, "helm"))
+	run("install", "-D", "-t", service+"/usr/local/bin", buildMigrator(k.t.(*testing.T)), filepath.Join(k.bin, "kubectl"), filepath.Join(k.bin, "helm"))
 	must(k.t, os.Symlink(system, filepath.Join(dir, "system.tar")))
 	run("tar", "-cf", dir+"/kafka.tar", "-C", imageRoot(k.t, k.libs), "etc", "opt", "usr")
 	run("tar", "-cf", dir+"/service.tar", "-C", service, "usr")

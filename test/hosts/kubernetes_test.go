@@ -38,7 +38,7 @@ func TestKubernetes_VariablesChartWithEvictions(t *testing.T) {
 
 // The trial pods show whether the delivered variables and the exported values win over the chart's own.
 func TestKubernetes_OlderChartPassesItsTrials(t *testing.T) {
-	wantsHosts(t)
+	requireHosts(t)
 	r := &chartRun{kubeLab: startKubernetes(t), layout: "older", values: "testdata/older-values.yaml"}
 	r.install()
 	r.awaitReady("migrator-0", "")
@@ -59,7 +59,7 @@ type chartRun struct {
 
 // migrateChart is not parallel: beside a second cluster on two cores, reads through kubectl time out.
 func migrateChart(t *testing.T, layout string) {
-	wantsHosts(t)
+	requireHosts(t)
 	r := &chartRun{kubeLab: startKubernetes(t), layout: layout, evicted: map[string]int{}}
 	r.restartBroker = func(id int) { r.evict(fmt.Sprint("kafka-broker-", id%100)) }
 	load := r.install()

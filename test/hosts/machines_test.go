@@ -18,21 +18,21 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// network is that of the hosts: its last byte is the host's own.
+// network is the hosts' address prefix. Each host adds its own last byte.
 const (
-	network = "172.31.250."
-	wire    = "migrator-hosts" // as the engine calls it
+	network     = "172.31.250."
+	networkName = "migrator-hosts" // name of the Docker network
 )
 
-// machines are the hosts of one cluster: z1 to z3 with ZooKeeper and room for a
-// controller each, k1 to k3 with a broker, and ops, where migrator runs.
-type machines struct {
+// hostCluster is the set of hosts of one cluster. z1 to z3 run ZooKeeper and can each run a
+// controller, k1 to k3 run a broker, and ops runs migrator.
+type hostCluster struct {
 	*engine
 	names     []string
-	bootstrap []string // of the brokers
-	// cli runs migrator somewhere else than on ops; it may be nil.
+	bootstrap []string // broker addresses
+	// cli, if set, runs migrator somewhere other than on ops.
 	cli func(args ...string) (string, error)
-	// restartBroker is what an operator of this kind of cluster would run.
+	// restartBroker restarts a broker as an operator of this kind of cluster would.
 	restartBroker func(id int)
 	restarted     []int
 }
@@ -52,23 +52,23 @@ log4j.logger.kafka.controller=INFO, controller
 log4j.additivity.kafka.controller=false
 `
 
-// quickStart are the options with which the lab, too, saves CPU time at each start of a node.
+// quickStart contains JVM options that reduce CPU time at startup. The lab uses them too.
 const quickStart = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
 
-// storage is the tool that the manual names.
-const storage = "#!/bin/sh\nexec java -Xmx128m " + quickStart + " -Dlog4j.rootLogger=OFF -cp '/opt/kafka/libs/*' kafka.tools.StorageTool \"$@\"\n"
+// storageScript substitutes for kafka-storage.sh, which the manual uses.
+const storageScript = "#!/bin/sh\nexec java -Xmx128m " + quickStart + " -Dlog4j.rootLogger=OFF -cp '/opt/kafka/libs/*' kafka.tools.StorageTool \"$@\"\n"
 
-func startMachines(t testing.TB, binary string) *machines {
+func startHosts(t testing.TB, binary string) *hostCluster {
 	t.Helper()
-	m := &machines{engine: startEngine(t), names: []string{"z1", "z2", "z3", "k1", "k2", "k3", "ops"}, bootstrap: []string{"k1:9092", "k2:9092", "k3:9092"}}
+	m := &hostCluster{engine: startEngine(t), names: []string{"z1", "z2", "z3", "k1", "k2", "k3", "ops"}, bootstrap: []string{"k1:9092", "k2:9092", "k3:9092"}}
 	m.restartBroker = func(id int) { m.on(fmt.Sprint("k", id), "systemctl restart kafka") }
-	m.wires()
+	m.createNetwork()
 	key := filepath.Join(t.TempDir(), "key")
-	if said, err := exec.CommandContext(t.Context(), "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key).CombinedOutput(); err != nil {
-		t.Fatalf("ssh-keygen: %v: %s", err, said)
+	if output, err := exec.CommandContext(t.Context(), "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key).CombinedOutput(); err != nil {
+		t.Fatalf("ssh-keygen: %v: %s", err, output)
 	}
 	for i := range m.names {
-		m.runs(i, m.libs+":/opt/kafka/libs:ro", binary+":/usr/local/bin/migrator:ro")
+		m.startHost(i, m.libs+":/opt/kafka/libs:ro", binary+":/usr/local/bin/migrator:ro")
 	}
 	for _, name := range m.names {
 		m.prepare(name, key)
@@ -84,10 +84,10 @@ func startMachines(t testing.TB, binary string) *machines {
 	return m
 }
 
-// runs boots a host with folders and files of this machine in it, until the test ends.
-func (m *machines) runs(i int, volumes ...string) {
+// startHost boots a host with the given bind mounts and removes it when the test ends.
+func (m *hostCluster) startHost(i int, volumes ...string) {
 	m.t.Helper()
-	args := append([]string{"run", "-d"}, m.identity(i)...)
+	args := append([]string{"run", "-d"}, m.networkArgs(i)...)
 	for _, volume := range append(volumes, "/sys/fs/cgroup:/sys/fs/cgroup:rw") {
 		args = append(args, "-v", volume)
 	}
@@ -96,50 +96,50 @@ func (m *machines) runs(i int, volumes ...string) {
 	m.t.Cleanup(func() { m.do("rm", "-f", m.names[i]) })
 }
 
-// wires makes the network that all are on.
-func (m *machines) wires() {
+// createNetwork creates the network that all hosts share.
+func (m *hostCluster) createNetwork() {
 	m.t.Helper()
-	_, _ = m.try(append([]string{"rm", "-f"}, m.names...)...) // of a run that was killed
-	_, _ = m.try("network", "rm", wire)
-	m.do("network", "create", "--subnet", network+"0/24", wire)
-	m.t.Cleanup(func() { m.do("network", "rm", wire) })
+	_, _ = m.try(append([]string{"rm", "-f"}, m.names...)...) // left over from a killed run
+	_, _ = m.try("network", "rm", networkName)
+	m.do("network", "create", "--subnet", network+"0/24", networkName)
+	m.t.Cleanup(func() { m.do("network", "rm", networkName) })
 }
 
-// identity is a host's name, its address, and the names of all others.
-func (m *machines) identity(i int) []string {
-	args := []string{"--name", m.names[i], "--hostname", m.names[i], "--network", wire, "--ip", m.address(i)}
+// networkArgs returns the docker arguments for a host's name, address and /etc/hosts entries.
+func (m *hostCluster) networkArgs(i int) []string {
+	args := []string{"--name", m.names[i], "--hostname", m.names[i], "--network", networkName, "--ip", m.address(i)}
 	for j, name := range m.names {
 		args = append(args, "--add-host", name+":"+m.address(j))
 	}
 	return args
 }
 
-// software is Kafka's folder for containers: its jars, and the tool that formats.
-func (m *machines) software() string {
+// createKafkaHome creates a Kafka installation for containers, with the JARs and kafka-storage.sh.
+func (m *hostCluster) createKafkaHome() string {
 	m.t.Helper()
 	home := m.t.TempDir()
 	if err := os.Mkdir(filepath.Join(home, "bin"), 0o755); err != nil {
 		m.t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(home, "bin", "kafka-storage.sh"), []byte(storage), 0o755); err != nil {
+	if err := os.WriteFile(filepath.Join(home, "bin", "kafka-storage.sh"), []byte(storageScript), 0o755); err != nil {
 		m.t.Fatal(err)
 	}
-	if said, err := exec.CommandContext(m.t.Context(), "cp", "-r", m.libs, home).CombinedOutput(); err != nil {
-		m.t.Fatalf("copy the jars: %v: %s", err, said)
+	if output, err := exec.CommandContext(m.t.Context(), "cp", "-r", m.libs, home).CombinedOutput(); err != nil {
+		m.t.Fatalf("copy the jars: %v: %s", err, output)
 	}
 	return home
 }
 
-// prepare makes a host what its administrator made of it long ago.
-func (m *machines) prepare(name, key string) {
+// prepare configures a host as it would be before the migration.
+func (m *hostCluster) prepare(name, key string) {
 	m.t.Helper()
-	m.boots(name)
-	m.leadsToItself(name)
+	m.waitForBoot(name)
+	m.mapHostnameToLoopback(name)
 	m.on(name, "useradd -r -m -s /bin/bash kafka; useradd -m -s /bin/bash deploy; echo 'deploy ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/deploy",
 		"mkdir -p /home/deploy/.ssh /etc/kafka /opt/kafka/bin /var/log/kafka/broker /var/log/kafka/controller /var/log/kafka/zookeeper /var/lib/kafka /var/lib/zookeeper",
 		"chown -R kafka: /var/log/kafka /var/lib/kafka /var/lib/zookeeper")
 	m.put(name, "/etc/kafka/log4j.properties", log4j)
-	m.put(name, "/opt/kafka/bin/kafka-storage.sh", storage)
+	m.put(name, "/opt/kafka/bin/kafka-storage.sh", storageScript)
 	m.on(name, "chmod +x /opt/kafka/bin/kafka-storage.sh")
 	public, err := os.ReadFile(key + ".pub")
 	if err != nil {
@@ -153,15 +153,15 @@ func (m *machines) prepare(name, key string) {
 		m.put(name, "/etc/kafka/zookeeper.properties", "tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=/var/lib/zookeeper\nclientPort=2181\nquorumListenOnAllIPs=true\nadmin.enableServer=false\n4lw.commands.whitelist=*\n"+
 			"server.1=z1:2888:3888\nserver.2=z2:2888:3888\nserver.3=z3:2888:3888\n")
 		m.put(name, "/var/lib/zookeeper/myid", id+"\n")
-		m.unit(name, "zookeeper", "org.apache.zookeeper.server.quorum.QuorumPeerMain", "/etc/kafka/zookeeper.properties", "192m")
-		m.unit(name, "kafka-controller", "kafka.Kafka", "/etc/kafka/controller.properties", "256m")
+		m.writeUnit(name, "zookeeper", "org.apache.zookeeper.server.quorum.QuorumPeerMain", "/etc/kafka/zookeeper.properties", "192m")
+		m.writeUnit(name, "kafka-controller", "kafka.Kafka", "/etc/kafka/controller.properties", "256m")
 		m.on(name, "systemctl daemon-reload; systemctl enable --now -q zookeeper")
 	case 'k':
 		m.put(name, "/etc/kafka/server.properties", fmt.Sprintf("# managed by hand since 2019\nbroker.id=%[1]s\nbroker.rack=r%[1]s\nlisteners=PLAINTEXT://:9092\nlog.dirs=/var/lib/kafka/data\n"+
 			"num.partitions=3\ndefault.replication.factor=3\nmin.insync.replicas=2\noffsets.topic.replication.factor=3\ntransaction.state.log.replication.factor=3\ntransaction.state.log.min.isr=2\n"+
 			"group.initial.rebalance.delay.ms=0\nzookeeper.connect=z1:2181,z2:2181,z3:2181/kafka\ninter.broker.protocol.version=3.9\n", id))
-		m.unit(name, "kafka", "kafka.Kafka", "/etc/kafka/server.properties", "400m")
-		m.unit(name, "kafka-controller", "kafka.Kafka", "/etc/kafka/controller.properties", "256m")
+		m.writeUnit(name, "kafka", "kafka.Kafka", "/etc/kafka/server.properties", "400m")
+		m.writeUnit(name, "kafka-controller", "kafka.Kafka", "/etc/kafka/controller.properties", "256m")
 		m.on(name, "chown -R kafka: /etc/kafka; systemctl daemon-reload; systemctl enable --now -q kafka")
 	default:
 		private, err := os.ReadFile(key)
@@ -173,17 +173,17 @@ func (m *machines) prepare(name, key string) {
 	}
 }
 
-// leadsToItself has a host's own name lead to 127.0.1.1 there, as Debian and
-// Ubuntu install it, at every boot before anything else looks.
-func (m *machines) leadsToItself(name string) {
+// mapHostnameToLoopback makes a host resolve its own name to 127.0.1.1, as Debian and Ubuntu do by
+// default. The change is applied early in every boot.
+func (m *hostCluster) mapHostnameToLoopback(name string) {
 	m.t.Helper()
 	m.put(name, "/etc/systemd/system/own-name.service", "[Unit]\nDefaultDependencies=no\nBefore=network.target\n\n[Service]\nType=oneshot\n"+
 		`ExecStart=/bin/sh -c 'sed "s/^[0-9.]*[[:space:]]*`+name+`$/127.0.1.1 `+name+`/" /etc/hosts > /run/hosts && cat /run/hosts > /etc/hosts'`+"\n\n[Install]\nWantedBy=network.target multi-user.target\n")
 	m.on(name, "systemctl daemon-reload; systemctl enable --now -q own-name", "getent hosts "+name+" | grep -q '^127[.]0[.]1[.]1 '")
 }
 
-// unit writes one that runs a class as the user kafka.
-func (m *machines) unit(host, name, class, file, heap string) {
+// writeUnit writes a systemd unit that runs a Java class as the user kafka.
+func (m *hostCluster) writeUnit(host, name, class, file, heap string) {
 	m.t.Helper()
 	logs := map[string]string{"kafka": "broker", "kafka-controller": "controller", "zookeeper": "zookeeper"}[name]
 	m.put(host, "/etc/systemd/system/"+name+".service", "[Unit]\nDescription="+name+"\nAfter=network.target\n\n[Service]\nUser=kafka\n"+
@@ -191,13 +191,13 @@ func (m *machines) unit(host, name, class, file, heap string) {
 		"SuccessExitStatus=143\nRestart=on-failure\nTimeoutStopSec=300\nLimitNOFILE=100000\n\n[Install]\nWantedBy=multi-user.target\n")
 }
 
-// on runs lines of shell on a host, as its administrator.
-func (m *machines) on(host string, lines ...string) string {
+// on runs shell commands on a host as root.
+func (m *hostCluster) on(host string, lines ...string) string {
 	m.t.Helper()
 	return m.do("exec", host, "sh", "-ec", strings.Join(lines, "\n"))
 }
 
-func (m *machines) put(host, path, content string) {
+func (m *hostCluster) put(host, path, content string) {
 	m.t.Helper()
 	local := filepath.Join(m.t.TempDir(), "file")
 	if err := os.WriteFile(local, []byte(content), 0o644); err != nil {
@@ -206,16 +206,16 @@ func (m *machines) put(host, path, content string) {
 	m.do("cp", local, host+":"+path)
 }
 
-// reboots takes the power away and gives it back.
-func (m *machines) reboots(host string) {
+// powerCycle kills a host and boots it again.
+func (m *hostCluster) powerCycle(host string) {
 	m.t.Helper()
 	m.do("kill", host)
 	m.do("start", host)
-	m.boots(host)
+	m.waitForBoot(host)
 }
 
-// boots waits until a host takes commands for its units and lets people log in.
-func (m *machines) boots(host string) {
+// waitForBoot waits until a host accepts systemctl commands and SSH logins.
+func (m *hostCluster) waitForBoot(host string) {
 	m.t.Helper()
 	m.until(host+" is up", time.Minute, func() bool {
 		_, err := m.try("exec", host, "systemctl", "is-active", "-q", "ssh")
@@ -223,8 +223,8 @@ func (m *machines) boots(host string) {
 	})
 }
 
-// dial reaches the hosts by the names under which brokers are registered.
-func (m *machines) dial(ctx context.Context, network, address string) (net.Conn, error) {
+// dial connects to a host by the name that its broker advertises.
+func (m *hostCluster) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	name, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
@@ -235,10 +235,10 @@ func (m *machines) dial(ctx context.Context, network, address string) (net.Conn,
 	return (&net.Dialer{Timeout: 2 * time.Second}).DialContext(ctx, network, net.JoinHostPort(name, port))
 }
 
-func (m *machines) address(i int) string { return fmt.Sprint(network, 11+i) }
+func (m *hostCluster) address(i int) string { return fmt.Sprint(network, 11+i) }
 
-// makesTopic shows that a controller acts and every broker takes replicas.
-func (m *machines) makesTopic(name string) error {
+// createTopic verifies that a controller is active and that every broker accepts replicas.
+func (m *hostCluster) createTopic(name string) error {
 	client, err := kgo.NewClient(kgo.SeedBrokers(m.bootstrap...), kgo.Dialer(m.dial))
 	if err != nil {
 		return err
@@ -247,7 +247,7 @@ func (m *machines) makesTopic(name string) error {
 	ctx, cancel := context.WithTimeout(m.t.Context(), 20*time.Second)
 	defer cancel()
 	if _, err = kadm.NewClient(client).CreateTopic(ctx, 3, 3, nil, name); errors.Is(err, kerr.TopicAlreadyExists) {
-		return nil // by a try whose answer was lost
+		return nil // created by an attempt whose response was lost
 	}
 	return err
 }

@@ -19,9 +19,9 @@ import (
 
 const config = "/root/migrations.yaml"
 
-// filledIn is what an administrator writes into the places that `migrator init`
-// marks, by section and key. The section of single controllers has none.
-var filledIn = map[string]map[string]string{
+// placeholderValues replaces the placeholders of `migrator init`, by section and key. It has no
+// entries for individual controllers.
+var placeholderValues = map[string]map[string]string{
 	"kafka": {"version": "3.9.2"},
 	"broker_defaults": {
 		"kind": access, "properties": "/etc/kafka/server.properties", "logs": "[/var/log/kafka/broker/server.log, /var/log/kafka/broker/controller.log]",
@@ -39,9 +39,9 @@ const access = "ssh\n        user: deploy\n        key_file: /root/key\n        
 
 var markedValue = regexp.MustCompile(`^( *(?:- )?)([a-z_]+): (?:` + draft.Mark + `|"z\d"  # ` + draft.Check + `).*$`)
 
-// describes lets migrator draft the cluster's migrations.yaml and fills it in.
-// Controllers get the hosts named, in their order.
-func (m *machines) describes(controllers ...string) {
+// writeConfig generates migrations.yaml with `migrator init` and fills in its placeholders. The
+// controllers are assigned to the given hosts in order.
+func (m *hostCluster) writeConfig(controllers ...string) {
 	m.t.Helper()
 	draft := m.migrator(0, "init", "--zookeeper", "z1:2181,z2:2181,z3:2181/kafka", "--name", "payments", "--out", "-")
 	section := ""
@@ -52,7 +52,7 @@ func (m *machines) describes(controllers ...string) {
 			section = name
 		}
 		if found := markedValue.FindStringSubmatch(line); found != nil {
-			value, ok := filledIn[section][found[2]]
+			value, ok := placeholderValues[section][found[2]]
 			if section == "controllers" && len(controllers) > 0 {
 				value, controllers, ok = controllers[0], controllers[1:], true
 			}
@@ -68,13 +68,13 @@ func (m *machines) describes(controllers ...string) {
 	m.migrator(0, "validate", "--config", config)
 }
 
-// migrator runs it on ops, and wants the exit code.
-func (m *machines) migrator(exit int, args ...string) string {
+// migrator runs the CLI, by default on ops, and requires the given exit code.
+func (m *hostCluster) migrator(exit int, args ...string) string {
 	m.t.Helper()
 	out, err := m.tryMigrator(args...)
 	got := 0
-	if ended := new(exec.ExitError); errors.As(err, &ended) {
-		got = ended.ExitCode()
+	if exitErr := new(exec.ExitError); errors.As(err, &exitErr) {
+		got = exitErr.ExitCode()
 	} else if err != nil {
 		m.t.Fatal(err)
 	}
@@ -84,21 +84,21 @@ func (m *machines) migrator(exit int, args ...string) string {
 	return out
 }
 
-func (m *machines) tryMigrator(args ...string) (string, error) {
+func (m *hostCluster) tryMigrator(args ...string) (string, error) {
 	if m.cli != nil {
 		return m.cli(args...)
 	}
 	return m.try(append([]string{"exec", "ops", "migrator"}, args...)...)
 }
 
-// serves starts the service as a unit.
-func (m *machines) serves() {
+// startService starts the service as a systemd unit.
+func (m *hostCluster) startService() {
 	m.t.Helper()
 	m.on("ops", "systemd-run -q --unit migrator migrator serve --config "+config+" --data /root/data")
 	m.until("the service answers", time.Minute, func() bool { _, err := m.status(); return err == nil })
 }
 
-func (m *machines) status() (s status.Status, err error) {
+func (m *hostCluster) status() (s status.Status, err error) {
 	out, err := m.tryMigrator("status", "payments", "--json")
 	if err != nil {
 		return s, err
@@ -106,13 +106,13 @@ func (m *machines) status() (s status.Status, err error) {
 	return s, json.Unmarshal([]byte(out), &s)
 }
 
-// drive approves what is offered until done says so; a blocked step fails the test.
-func (m *machines) drive(limit time.Duration, done func(status.Status) bool) status.Status {
+// drive approves each offered plan until done returns true. A blocked step fails the test.
+func (m *hostCluster) drive(limit time.Duration, done func(status.Status) bool) status.Status {
 	m.t.Helper()
 	return m.driveWith(limit, done, func(s status.Status) { m.t.Fatalf("blocked: %+v", *s.Blocked) })
 }
 
-func (m *machines) driveWith(limit time.Duration, done func(status.Status) bool, blocked func(status.Status)) status.Status {
+func (m *hostCluster) driveWith(limit time.Duration, done func(status.Status) bool, blocked func(status.Status)) status.Status {
 	m.t.Helper()
 	var s status.Status
 	last := ""
@@ -130,12 +130,12 @@ func (m *machines) driveWith(limit time.Duration, done func(status.Status) bool,
 			return true
 		case strings.Contains(s.Story.ToDo, "--gate "+gates.ISRWithout): // a race in Kafka can cause this in any revert
 			m.t.Log(m.tryMigrator("advance", "payments", "--accept", gates.ISRWithout, "--reason", "two leaders cannot change their ISRs"))
-		case m.restartsFrozenLeader(s):
+		case m.restartFrozenLeader(s):
 		case s.RunStatus == status.Blocked:
 			blocked(s)
 		case s.RunStatus == status.NeedsApproval:
 			if _, err := m.tryMigrator("advance", "payments", "--digest", s.Plan.Digest, "--confirm", "payments"); err != nil {
-				m.t.Log(err) // a plan that is new by now is offered again
+				m.t.Log(err) // if the plan has changed, it is offered again
 			}
 		}
 		return false
@@ -145,9 +145,9 @@ func (m *machines) driveWith(limit time.Duration, done func(status.Status) bool,
 
 var isrChannel = regexp.MustCompile(`broker-(\d+)-to-controller-alter-partition`)
 
-// restartsFrozenLeader follows the gates' advice, once for each broker. Kafka can lose an ISR
+// restartFrozenLeader follows the gates' advice, once for each broker. Kafka can lose an ISR
 // change whenever a KRaft controller takes over.
-func (m *machines) restartsFrozenLeader(s status.Status) bool {
+func (m *hostCluster) restartFrozenLeader(s status.Status) bool {
 	if s.Plan == nil || s.Plan.Name != string(cluster.Load) {
 		return false
 	}
@@ -172,17 +172,17 @@ func atRest(p cluster.Phase) func(status.Status) bool {
 	}
 }
 
-// during lets something happen while a step of a plan's roll is open.
-func (m *machines) during(plan string, happens func()) {
+// during calls inject while a rolling restart step of the plan is open.
+func (m *hostCluster) during(plan string, inject func()) {
 	m.t.Helper()
-	m.goesOn(func(s status.Status) bool {
+	m.driveWithRetries(func(s status.Status) bool {
 		return s.Plan != nil && string(s.Plan.Phase) == plan && s.Step != nil && s.Step.Kind == "roll"
 	})
-	happens()
+	inject()
 }
 
-// goesOn drives and tries a blocked step again, as its message says.
-func (m *machines) goesOn(done func(status.Status) bool) status.Status {
+// driveWithRetries is like drive, but retries a blocked step, as its message advises.
+func (m *hostCluster) driveWithRetries(done func(status.Status) bool) status.Status {
 	m.t.Helper()
 	return m.driveWith(20*time.Minute, done, func(s status.Status) {
 		m.t.Logf("blocked: %+v", *s.Blocked)
@@ -192,8 +192,9 @@ func (m *machines) goesOn(done func(status.Status) bool) status.Status {
 	})
 }
 
-// waits is how long a fault lasts, which nothing could tell the test.
-func (m *machines) waits(d time.Duration) {
+// sleep waits for a fixed time, such as the duration of a fault, when there is no condition to
+// poll.
+func (m *hostCluster) sleep(d time.Duration) {
 	m.t.Helper()
 	select {
 	case <-m.t.Context().Done():

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// somewhere is a cluster whose machines are all off; the page shows that.
-const somewhere = `migrations:
+// offlineClusterYAML describes a cluster whose nodes are all down. The dashboard still shows it.
+const offlineClusterYAML = `migrations:
   - name: payments
     zookeeper: {connect: "127.0.0.1:2181"}
     kafka: {version: 3.9.2, bootstrap: ["127.0.0.1:9092"]}
@@ -38,30 +38,30 @@ const somewhere = `migrations:
     controllers: [{id: 3001, host: 127.0.0.1, port: 9093}, {id: 3002, host: 127.0.0.1, port: 9094}, {id: 3003, host: 127.0.0.1, port: 9095}]
 `
 
-// rehearsing has the unit, with its user and its walls, run nodes of this machine.
-const rehearsing = `[Service]
+// rehearsalDropIn makes the unit run local nodes under its own user and sandbox.
+const rehearsalDropIn = `[Service]
 Environment=MIGRATOR_LAB_JARS=/opt/lab
 ExecStart=
 ExecStart=/usr/bin/migrator rehearse --out /var/lib/migrator/rehearsal
 Restart=no
 `
 
-// installed is a machine on which the package was just installed.
-func installed(t *testing.T) *machines {
+// startHostWithPackage starts a host and installs the Debian package on it.
+func startHostWithPackage(t *testing.T) *hostCluster {
 	t.Helper()
-	deb := builtPackage(t, "deb")
-	m := &machines{engine: startEngine(t), names: []string{"ops"}}
-	m.wires()
-	m.runs(0, m.libs+":/opt/lab/kafka-3.9.2/libs:ro", deb+":/migrator.deb:ro")
-	m.boots("ops")
-	if said := m.on("ops", install); !strings.Contains(said, "migrator init --zookeeper") {
-		t.Errorf("the installation does not say how to go on:\n%s", said)
+	deb := buildPackage(t, "deb")
+	m := &hostCluster{engine: startEngine(t), names: []string{"ops"}}
+	m.createNetwork()
+	m.startHost(0, m.libs+":/opt/lab/kafka-3.9.2/libs:ro", deb+":/migrator.deb:ro")
+	m.waitForBoot("ops")
+	if output := m.on("ops", installCommand); !strings.Contains(output, "migrator init --zookeeper") {
+		t.Errorf("the installation does not say how to go on:\n%s", output)
 	}
 	m.on("ops", "! systemctl is-active -q migrator")
 	return m
 }
 
-const install = "dpkg -i /migrator.deb 2>&1"
+const installCommand = "dpkg -i /migrator.deb 2>&1"
 
 // emptyConfigPosition starts the error about the shipped file, which has only comments.
 const emptyConfigPosition = "/etc/migrator/migrations.yaml:1:1: "
@@ -78,47 +78,47 @@ func restartNotice(t *testing.T) string {
 	return string(found[1])
 }
 
-// TestAPackageServesAMachine: nothing runs before a cluster is described, an upgrade
-// goes on with the service, and a removal leaves what it knew.
-func TestAPackageServesAMachine(t *testing.T) {
-	wantsHosts(t)
-	m := installed(t)
+// The service does not run until a cluster is configured. A package upgrade restarts it, and a
+// removal keeps its configuration and journal.
+func TestDeb_Lifecycle(t *testing.T) {
+	requireHosts(t)
+	m := startHostWithPackage(t)
 	m.on("ops", "systemctl start migrator")
 	m.until("a service without a cluster gives up and says what is missing", time.Minute, func() bool {
 		return strings.Contains(m.on("ops", "systemctl is-failed migrator || true"), "failed") &&
 			strings.Contains(m.on("ops", "journalctl -u migrator"), emptyConfigPosition)
 	})
 	m.on("ops", "test $(systemctl show --value -p ExecMainStatus migrator) = 78")
-	m.put("ops", "/etc/migrator/migrations.yaml", somewhere)
+	m.put("ops", "/etc/migrator/migrations.yaml", offlineClusterYAML)
 	m.on("ops", "systemctl enable --now migrator")
-	m.answers()
+	m.waitForDashboard()
 	before := m.on("ops", "systemctl show -p MainPID migrator")
-	if said := m.on("ops", install); !strings.Contains(said, restartNotice(t)) {
-		t.Errorf("an upgrade does not say that it restarts the service:\n%s", said)
+	if output := m.on("ops", installCommand); !strings.Contains(output, restartNotice(t)) {
+		t.Errorf("an upgrade does not say that it restarts the service:\n%s", output)
 	}
-	m.answers()
+	m.waitForDashboard()
 	if after := m.on("ops", "systemctl show -p MainPID migrator"); after == before {
 		t.Errorf("after an upgrade the old program still runs: %s", after)
 	}
 
-	// As the unit advises for nodes of this machine: nothing may keep their commands from gaining rights.
+	// Run as root, as the unit advises for local nodes. Their commands must be able to gain
+	// privileges.
 	const dropIn = "/etc/systemd/system/migrator.service.d/"
 	m.on("ops", "mkdir "+dropIn, "printf '[Service]\\nUser=root\\n' > "+dropIn+"override.conf", "systemctl daemon-reload; systemctl restart migrator")
-	m.answers()
+	m.waitForDashboard()
 	m.on("ops", "grep -q 'NoNewPrivs:[[:space:]]*0' /proc/$(systemctl show -p MainPID --value migrator)/status")
 
-	const kept = "grep -q payments /etc/migrator/migrations.yaml; test -s /var/lib/migrator/journal.db"
-	m.on("ops", kept, "dpkg -r migrator", "if systemctl is-active -q migrator; then exit 1; fi", kept, "dpkg -P migrator", "test ! -e /var/lib/migrator")
+	const checkDataKept = "grep -q payments /etc/migrator/migrations.yaml; test -s /var/lib/migrator/journal.db"
+	m.on("ops", checkDataKept, "dpkg -r migrator", "if systemctl is-active -q migrator; then exit 1; fi", checkDataKept, "dpkg -P migrator", "test ! -e /var/lib/migrator")
 }
 
-// TestAPackageMigratesItsMachine: the unit, with its user and its walls, lets a whole
-// migration of local nodes through.
-func TestAPackageMigratesItsMachine(t *testing.T) {
-	wantsHosts(t)
-	m := installed(t)
+// The unit's user and sandbox must permit a complete migration of local nodes.
+func TestDeb_MigratesLocalNodes(t *testing.T) {
+	requireHosts(t)
+	m := startHostWithPackage(t)
 	const dropIn = "/etc/systemd/system/migrator.service.d/"
 	m.on("ops", "touch /opt/lab/kafka-3.9.2/complete", "mkdir -p "+dropIn)
-	m.put("ops", dropIn+"rehearse.conf", rehearsing)
+	m.put("ops", dropIn+"rehearse.conf", rehearsalDropIn)
 	m.on("ops", "systemctl daemon-reload; systemctl start migrator")
 	m.until("the rehearsal has ended", 20*time.Minute, func() bool {
 		return !strings.Contains(m.on("ops", "systemctl show -p ActiveState migrator"), "=active")
@@ -128,11 +128,11 @@ func TestAPackageMigratesItsMachine(t *testing.T) {
 	}
 }
 
-func builtPackage(t *testing.T, kind string) string {
+func buildPackage(t *testing.T, kind string) string {
 	t.Helper()
 	out := t.TempDir()
-	if said, err := exec.CommandContext(t.Context(), "make", "-C", "../..", "package", "OUT="+out, "ARCHS="+runtime.GOARCH).CombinedOutput(); err != nil {
-		t.Fatalf("make package: %v\n%s", err, said)
+	if output, err := exec.CommandContext(t.Context(), "make", "-C", "../..", "package", "OUT="+out, "ARCHS="+runtime.GOARCH).CombinedOutput(); err != nil {
+		t.Fatalf("make package: %v\n%s", err, output)
 	}
 	found, err := filepath.Glob(out + "/package/*." + kind)
 	if err != nil || len(found) != 1 {
@@ -141,16 +141,16 @@ func builtPackage(t *testing.T, kind string) string {
 	return found[0]
 }
 
-// answers waits for the page, as somebody's browser on that machine.
-func (m *machines) answers() {
+// waitForDashboard waits until the dashboard responds to a local request on ops.
+func (m *hostCluster) waitForDashboard() {
 	m.t.Helper()
 	m.until("the page answers", time.Minute, func() bool {
-		said, err := m.httpGet("/")
-		return err == nil && strings.Contains(said, "payments")
+		output, err := m.httpGet("/")
+		return err == nil && strings.Contains(output, "payments")
 	})
 }
 
 // httpGet returns the raw response of the service on ops.
-func (m *machines) httpGet(path string) (string, error) {
+func (m *hostCluster) httpGet(path string) (string, error) {
 	return m.try("exec", "ops", "bash", "-c", `exec 3<>/dev/tcp/127.0.0.1/8420 && printf 'GET `+path+` HTTP/1.0\r\nHost: 127.0.0.1:8420\r\n\r\n' >&3 && cat <&3`)
 }

@@ -18,66 +18,66 @@ import (
 	"migrator/internal/quorum/recovery"
 )
 
-// TestMachinesLoseTheirQuorum: after a migration, disks fill up and cables are pulled, which is no
-// loss. Then two machines burn down; one is replaced, and the other boots again after all.
-func TestMachinesLoseTheirQuorum(t *testing.T) {
-	wantsHosts(t)
-	m := startMachines(t, builtMigrator(t))
-	m.describes("z1", "z2", "z3")
-	m.serves()
+// After a migration, full disks and network partitions must not be treated as a lost quorum. Then
+// two hosts fail: one is replaced, and the other unexpectedly boots again.
+func TestHosts_RecoverLostQuorum(t *testing.T) {
+	requireHosts(t)
+	m := startHosts(t, buildMigrator(t))
+	m.writeConfig("z1", "z2", "z3")
+	m.startService()
 	m.drive(20*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Finished })
 	m.on("ops", "systemctl stop migrator")
-	m.quorumBecomes(quorum.Healthy)
-	if err := m.makesTopic("before"); err != nil {
+	m.waitForVerdict(quorum.Healthy)
+	if err := m.createTopic("before"); err != nil {
 		t.Fatal(err)
 	}
-	const folder = "/var/lib/kafka/metadata"
+	const metadataDir = "/var/lib/kafka/metadata"
 	pair := []string{"z2", "z3"}
 
 	for _, host := range pair {
-		m.on(host, "systemctl stop kafka-controller", "cp -a "+folder+" /root/log", "mount -t tmpfs -o size=64m tmpfs "+folder, "cp -a /root/log/. "+folder, "systemctl start kafka-controller")
-		m.quorumBecomes(quorum.Healthy)
+		m.on(host, "systemctl stop kafka-controller", "cp -a "+metadataDir+" /root/log", "mount -t tmpfs -o size=64m tmpfs "+metadataDir, "cp -a /root/log/. "+metadataDir, "systemctl start kafka-controller")
+		m.waitForVerdict(quorum.Healthy)
 	}
 	for _, host := range pair {
-		m.on(host, "cat /dev/zero > "+folder+"/filler || true")
+		m.on(host, "cat /dev/zero > "+metadataDir+"/filler || true")
 	}
-	m.quorumBecomes(quorum.Stopped, quorum.Wedged)
+	m.waitForVerdict(quorum.Stopped, quorum.Wedged)
 	m.quorum(3, "recover")
 	for _, host := range pair {
-		m.on(host, "systemctl stop kafka-controller", "rm -r /root/log "+folder+"/filler", "cp -a "+folder+" /root/log", "umount "+folder, "cp -a /root/log/. "+folder,
+		m.on(host, "systemctl stop kafka-controller", "rm -r /root/log "+metadataDir+"/filler", "cp -a "+metadataDir+" /root/log", "umount "+metadataDir, "cp -a /root/log/. "+metadataDir,
 			"systemctl reset-failed", "systemctl start kafka-controller")
 	}
-	m.quorumBecomes(quorum.Healthy)
+	m.waitForVerdict(quorum.Healthy)
 
 	for _, host := range pair {
-		m.do("network", "disconnect", wire, host)
+		m.do("network", "disconnect", networkName, host)
 	}
-	m.quorumBecomes(quorum.OutOfReach)
+	m.waitForVerdict(quorum.OutOfReach)
 	for i, host := range pair {
-		m.do("network", "connect", "--ip", m.address(i+1), wire, host)
+		m.do("network", "connect", "--ip", m.address(i+1), networkName, host)
 	}
-	m.quorumBecomes(quorum.Healthy)
+	m.waitForVerdict(quorum.Healthy)
 
 	m.do("kill", "z2", "z3")
-	m.quorumBecomes(quorum.OutOfReach)
+	m.waitForVerdict(quorum.OutOfReach)
 	m.on("ops", `sed -i 's/id: 3003/id: 3004/; s/host: z3/host: k1/' `+config)
-	m.approves("recover")
-	m.until("a topic can be made", time.Minute, func() bool { return m.makesTopic("recovered") == nil })
+	m.approveQuorumPlan("recover")
+	m.until("a topic can be made", time.Minute, func() bool { return m.createTopic("recovered") == nil })
 	m.until("the recovered quorum has the topic from before", time.Minute, func() bool { return m.controllerHasTopic("before") })
 
-	m.do("start", "z2") // its unit starts the controller with the old log and the old list
-	m.boots("z2")
-	m.quorumBecomes(quorum.Degraded)
-	m.approves("rejoin")
-	m.quorumBecomes(quorum.Healthy)
+	m.do("start", "z2") // its unit starts the controller with the old metadata log and voter list
+	m.waitForBoot("z2")
+	m.waitForVerdict(quorum.Degraded)
+	m.approveQuorumPlan("rejoin")
+	m.waitForVerdict(quorum.Healthy)
 	m.on("k1", "systemctl is-enabled kafka-controller")
 	m.do("kill", "z1")
-	m.until("a topic can be made after a second failure", 2*time.Minute, func() bool { return m.makesTopic("whole") == nil })
+	m.until("a topic can be made after a second failure", 2*time.Minute, func() bool { return m.createTopic("whole") == nil })
 }
 
 // controllerHasTopic uses a dry run of CreateTopics, which the active controller answers.
 // A broker's metadata could be from before the recovery.
-func (m *machines) controllerHasTopic(name string) bool {
+func (m *hostCluster) controllerHasTopic(name string) bool {
 	client, err := kgo.NewClient(kgo.SeedBrokers(m.bootstrap...), kgo.Dialer(m.dial))
 	if err != nil {
 		m.t.Fatal(err)
@@ -89,20 +89,21 @@ func (m *machines) controllerHasTopic(name string) bool {
 	return err == nil && errors.Is(results[name].Err, kerr.TopicAlreadyExists)
 }
 
-func (m *machines) quorum(exit int, args ...string) string {
+func (m *hostCluster) quorum(exit int, args ...string) string {
 	m.t.Helper()
 	return m.migrator(exit, append([]string{"quorum"}, append(args, "--config", config)...)...)
 }
 
-// quorumBecomes waits for a verdict. No log is ever gone here, so none may say so.
-func (m *machines) quorumBecomes(verdicts ...quorum.Verdict) {
+// waitForVerdict waits for one of the verdicts. This test never destroys a metadata log, so the
+// verdict Lost fails it.
+func (m *hostCluster) waitForVerdict(verdicts ...quorum.Verdict) {
 	m.t.Helper()
-	var said string
-	defer func() { m.t.Log(said) }()
+	var output string
+	defer func() { m.t.Log(output) }()
 	m.until(fmt.Sprint("the verdict is one of ", verdicts), 4*time.Minute, func() bool {
-		said, _ = m.try("exec", "ops", "migrator", "quorum", "status", "--json", "--config", config)
+		output, _ = m.try("exec", "ops", "migrator", "quorum", "status", "--json", "--config", config)
 		var health quorum.Summary
-		if json.Unmarshal([]byte(said), &health) != nil {
+		if json.Unmarshal([]byte(output), &health) != nil {
 			return false
 		}
 		if health.Verdict == quorum.Lost {
@@ -112,8 +113,8 @@ func (m *machines) quorumBecomes(verdicts ...quorum.Verdict) {
 	})
 }
 
-// approves a plan as a script does.
-func (m *machines) approves(verb string) {
+// approveQuorumPlan approves a plan noninteractively, as a script would.
+func (m *hostCluster) approveQuorumPlan(verb string) {
 	m.t.Helper()
 	var shown struct{ Plan recovery.Plan }
 	if err := json.Unmarshal([]byte(m.quorum(4, verb, "--json")), &shown); err != nil {
@@ -124,6 +125,6 @@ func (m *machines) approves(verb string) {
 		args = append(args, "--confirm", sentence)
 	}
 	begun := time.Now()
-	said := m.quorum(0, args...)
-	m.t.Log(shown.Plan.Found, said, time.Since(begun))
+	output := m.quorum(0, args...)
+	m.t.Log(shown.Plan.Found, output, time.Since(begun))
 }

@@ -17,7 +17,7 @@ import (
 
 // MIG380: broker 1 has no volume.
 func TestRemedies_ForDataInAContainerDoNoHarm(t *testing.T) {
-	wantsHosts(t)
+	requireHosts(t)
 	const example, volume = "../../docs/examples/compose/compose.yaml", `volumes: ["./kafka-1/data:/var/lib/kafka/data"]`
 	definition, err := os.ReadFile(example)
 	must(t, err)
@@ -26,7 +26,7 @@ func TestRemedies_ForDataInAContainerDoNoHarm(t *testing.T) {
 	m, dir := startCompose(t, file, confluentImage())
 	load := m.startWorkload(m.dialService, kgo.SeedBrokers("kafka-1:9092", "kafka-2:9092"))
 	m.on("ops", "cd "+dir, `for id in 1 2 3; do docker compose exec -T kafka-$id cat /etc/kafka/kafka.properties > kafka-$id/server.properties; done`)
-	m.put("ops", config, strings.ReplaceAll(m.manual("examples/compose/migrations.yaml"), "/srv/kafka", dir)+quickGates)
+	m.put("ops", config, strings.ReplaceAll(m.readDoc("examples/compose/migrations.yaml"), "/srv/kafka", dir)+quickGates)
 
 	var report preflight.Report
 	must(t, json.Unmarshal([]byte(m.migrator(3, "preflight", "--config", config, "--json")), &report))

@@ -10,20 +10,20 @@ import (
 // A configuration error must not cause a restart. The name is short because it is
 // part of a socket path.
 func TestUnit_RestartsAfterCrash(t *testing.T) {
-	wantsHosts(t)
+	requireHosts(t)
 	unit, err := os.ReadFile("../../deploy/package/migrator.service")
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := &machines{engine: startEngine(t), names: []string{"ops"}}
-	m.wires()
-	m.runs(0, builtMigrator(t)+":/usr/bin/migrator:ro")
-	m.boots("ops")
+	m := &hostCluster{engine: startEngine(t), names: []string{"ops"}}
+	m.createNetwork()
+	m.startHost(0, buildMigrator(t)+":/usr/bin/migrator:ro")
+	m.waitForBoot("ops")
 	m.on("ops", "useradd -r migrator", "mkdir /etc/migrator")
 	m.put("ops", "/etc/systemd/system/migrator.service", string(unit))
-	m.put("ops", "/etc/migrator/migrations.yaml", somewhere)
+	m.put("ops", "/etc/migrator/migrations.yaml", offlineClusterYAML)
 	m.on("ops", "systemctl daemon-reload", "systemctl start migrator")
-	m.answers()
+	m.waitForDashboard()
 	show := func(property string) string {
 		return strings.TrimSpace(m.on("ops", "systemctl show --value -p "+property+" migrator"))
 	}
@@ -36,7 +36,7 @@ func TestUnit_RestartsAfterCrash(t *testing.T) {
 			pid := show("MainPID")
 			return pid != before && pid != "0"
 		})
-		m.answers()
+		m.waitForDashboard()
 		if log := m.on("ops", "journalctl -u migrator"); !strings.Contains(log, crash.logged) {
 			t.Errorf("after SIG%s the log lacks %q:\n%s", crash.signal, crash.logged, log)
 		}
@@ -51,11 +51,11 @@ func TestUnit_RestartsAfterCrash(t *testing.T) {
 			return err == nil && strings.Contains(metrics, `migration="added-payments"`) && strings.Contains(metrics, "\n"+sample+"\n")
 		})
 	}
-	added := strings.NewReplacer("migrations:\n", "", "name: payments", "name: added-payments", ":2181", ":2182", "909", "919", "/kafka/", "/added/").Replace(somewhere)
-	m.put("ops", "/etc/migrator/migrations.yaml", somewhere+added)
+	added := strings.NewReplacer("migrations:\n", "", "name: payments", "name: added-payments", ":2181", ":2182", "909", "919", "/kafka/", "/added/").Replace(offlineClusterYAML)
+	m.put("ops", "/etc/migrator/migrations.yaml", offlineClusterYAML+added)
 	m.on("ops", "systemctl reload migrator")
 	awaitReload("1")
-	m.put("ops", "/etc/migrator/migrations.yaml", somewhere+"no_such_key: 1\n")
+	m.put("ops", "/etc/migrator/migrations.yaml", offlineClusterYAML+"no_such_key: 1\n")
 	m.on("ops", "if systemctl reload migrator; then exit 1; fi", "kill -HUP "+pid)
 	awaitReload("0")
 	if listed := m.on("ops", "migrator status"); show("MainPID") != pid || !strings.Contains(listed, "added-") {

@@ -7,12 +7,12 @@ import (
 
 // The host is Debian with the real rpm tool, so rpm's own database knows no dependencies.
 func TestRPM_Lifecycle(t *testing.T) {
-	wantsHosts(t)
-	rpm := builtPackage(t, "rpm")
-	m := &machines{engine: startEngine(t), names: []string{"ops"}}
-	m.wires()
-	m.runs(0, rpm+":/migrator.rpm:ro")
-	m.boots("ops")
+	requireHosts(t)
+	rpm := buildPackage(t, "rpm")
+	m := &hostCluster{engine: startEngine(t), names: []string{"ops"}}
+	m.createNetwork()
+	m.startHost(0, rpm+":/migrator.rpm:ro")
+	m.waitForBoot("ops")
 	expect := func(command, want string) {
 		t.Helper()
 		if out := m.on("ops", command+" 2>&1"); !strings.Contains(out, want) {
@@ -26,12 +26,12 @@ func TestRPM_Lifecycle(t *testing.T) {
 	expect("stat -c '%U %a' /etc/migrator/environment", "root 600")
 	m.on("ops", "rpm -V --nodeps migrator", "if systemctl is-active -q migrator; then exit 1; fi")
 
-	m.put("ops", "/etc/migrator/migrations.yaml", somewhere)
+	m.put("ops", "/etc/migrator/migrations.yaml", offlineClusterYAML)
 	m.on("ops", "systemctl enable --now migrator")
-	m.answers()
+	m.waitForDashboard()
 	before := m.on("ops", "systemctl show -p MainPID migrator")
 	expect(run+"-U --replacepkgs /migrator.rpm", restartNotice(t))
-	m.answers()
+	m.waitForDashboard()
 	if after := m.on("ops", "systemctl show -p MainPID migrator"); after == before {
 		t.Errorf("the old process still runs after the upgrade: %s", after)
 	}

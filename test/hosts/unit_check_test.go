@@ -3,7 +3,7 @@ package hosts_test
 import "migrator/internal/preflight"
 
 // namesFaultyUnits breaks a controller's unit in one way at a time, and then repairs it.
-func (m *machines) namesFaultyUnits() {
+func (m *hostCluster) namesFaultyUnits() {
 	m.t.Helper()
 	const dropIn = "/etc/systemd/system/kafka-controller.service.d/fault.conf"
 	m.put("z2", "/etc/default/controller", "# from a Java 8 host\nJDK_JAVA_OPTIONS=\"-XX:+UseGCLogFileRotation\"\n")

@@ -7,13 +7,13 @@ import (
 	"testing"
 )
 
-// TestKafkasOwnClientFileLetsUsIn: the file with which Kafka's tools get in is all
-// that init and migrations.yaml need.
-func TestKafkasOwnClientFileLetsUsIn(t *testing.T) {
+// The client properties file that works for Kafka's tools is sufficient for init and
+// migrations.yaml.
+func TestClientProperties_AreSufficient(t *testing.T) {
 	t.Parallel()
 	for name, kind := range map[string]struct {
-		of   func(*testing.T) secured
-		tool func(s secured, bootstrap, zooKeeper string) []string
+		setup func(*testing.T) secured
+		tool  func(s secured, bootstrap, zooKeeper string) []string
 	}{
 		"SCRAM over TLS": {scramBetweenBrokers, func(s secured, bootstrap, _ string) []string {
 			return []string{"kafka.admin.ConfigCommand", "--bootstrap-server", bootstrap, "--command-config", s.client, "--describe", "--entity-type", "topics"}
@@ -23,7 +23,7 @@ func TestKafkasOwnClientFileLetsUsIn(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := kind.of(t)
+			s := kind.setup(t)
 			c, _ := s.cluster(t)
 			argv := kind.tool(s, c.Bootstrap()[0], c.ZooKeeperConnect())
 			if out, err := c.Tool(t.Context(), "1", argv[0], argv[1:]...); err != nil {
@@ -34,19 +34,19 @@ func TestKafkasOwnClientFileLetsUsIn(t *testing.T) {
 				t.Errorf("init exits %d:\n%s%s", exit, stdout, errs)
 			}
 			s.yaml.Name = "payments"
-			if blocks, _, said := preflight(t.Context(), t, writeFile(t, c.MigrationsYAML(s.yaml))); len(blocks) > 0 {
-				t.Errorf("preflight sees less than the cluster:\n%s", said)
+			if blocks, _, output := preflight(t.Context(), t, writeFile(t, c.MigrationsYAML(s.yaml))); len(blocks) > 0 {
+				t.Errorf("preflight sees less than the cluster:\n%s", output)
 			}
 			if s.yaml.ControllerProtocol == "SASL_SSL" {
 				s.yaml.Kafka = nil
 				s.yaml.Quorum = append(s.yaml.Quorum, fmt.Sprintf("tls: {ca: %q}", filepath.Join(filepath.Dir(s.client), "ca.pem")))
-				missingLoginIsOneFinding(t, writeFile(t, c.MigrationsYAML(s.yaml)))
+				checkMissingLoginFinding(t, writeFile(t, c.MigrationsYAML(s.yaml)))
 			}
 		})
 	}
 }
 
-func missingLoginIsOneFinding(t *testing.T, config string) {
+func checkMissingLoginFinding(t *testing.T, config string) {
 	t.Helper()
 	exit, found := blockingFindings(t, config)
 	if exit != 3 || len(found) != 1 || found[0].Code != "MIG210" || !mentionsAll(found[0].ToDo, "SASL_SSL", "PLAINTEXT") {

@@ -26,7 +26,7 @@ const releaseWithLockTakeover = "6685811"
 func TestDataDirectoryCopy_NeverDrivesBesideOrAfterTheOriginal(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	release := built(t, releaseWithLockTakeover)
+	release := buildRelease(t, releaseWithLockTakeover)
 	c := startCluster(t, lab.Options{})
 	live := servedBy(t, release, c, "payments", c.MigrationsYAML(lab.YAMLOptions{Name: "payments", Soak: "5s", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "3m", CanaryInterval: "500ms"}))
 	live.drive(3*time.Minute, complete(cluster.Initial))

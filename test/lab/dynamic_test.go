@@ -17,10 +17,10 @@ import (
 
 const oldRecords = 300
 
-// TestOldRecordsOutliveTheMigration: all brokers keep records for ever by a dynamic
-// setting, and their files say seven days. Their fetchers were raised in two
-// steps, which a KRaft broker refuses as one, and every dynamic setting with it.
-func TestOldRecordsOutliveTheMigration(t *testing.T) {
+// A dynamic config gives all brokers unlimited retention, while their properties files specify
+// seven days. num.replica.fetchers was raised in two steps. A KRaft broker rejects that as a single
+// change and discards all other dynamic configs with it.
+func TestRetention_OldRecordsSurviveMigration(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	k := keepsOldRecords(t)
@@ -44,11 +44,12 @@ func TestOldRecordsOutliveTheMigration(t *testing.T) {
 	}
 }
 
-// keepsOldRecords starts such a cluster.
-func keepsOldRecords(t *testing.T) *keeper {
+// keepsOldRecords starts a cluster with old records that only a dynamic config protects from
+// deletion.
+func keepsOldRecords(t *testing.T) *retentionChecker {
 	t.Helper()
 	c := startCluster(t, lab.Options{ExtraBroker: []string{"log.retention.hours=168", "num.replica.fetchers=1", "log.initial.task.delay.ms=500", "log.retention.check.interval.ms=2000"}})
-	k := &keeper{t: t, c: c, admin: adminOf(t, c)}
+	k := &retentionChecker{t: t, c: c, admin: adminOf(t, c)}
 	k.set("log.retention.ms", "-1")
 	k.set("num.replica.fetchers", "2")
 	k.set("num.replica.fetchers", "4")
@@ -57,26 +58,26 @@ func keepsOldRecords(t *testing.T) *keeper {
 	return k
 }
 
-// keeper looks after records that are 30 days old.
-type keeper struct {
-	t      *testing.T
-	c      *lab.Cluster
-	admin  *kadm.Client
-	expiry int // topics that were made to expire
+// retentionChecker verifies that 30-day-old records are retained.
+type retentionChecker struct {
+	t             *testing.T
+	c             *lab.Cluster
+	admin         *kadm.Client
+	expiredTopics int // number of short-retention topics created so far
 }
 
-func (k *keeper) context() (context.Context, context.CancelFunc) {
+func (k *retentionChecker) context() (context.Context, context.CancelFunc) {
 	return within(k.t.Context(), 2*time.Minute)
 }
 
-// set changes the default of all brokers and waits until each has it.
-func (k *keeper) set(key, value string) {
+// set changes a cluster-wide dynamic config and waits until every broker has applied it.
+func (k *retentionChecker) set(key, value string) {
 	k.t.Helper()
 	ctx, cancel := k.context()
 	defer cancel()
-	answers, err := k.admin.AlterBrokerConfigs(ctx, []kadm.AlterConfig{{Op: kadm.SetConfig, Name: key, Value: &value}})
+	responses, err := k.admin.AlterBrokerConfigs(ctx, []kadm.AlterConfig{{Op: kadm.SetConfig, Name: key, Value: &value}})
 	if err == nil {
-		err = firstOf(answers)
+		err = firstOf(responses)
 	}
 	if err != nil {
 		k.t.Fatal(err)
@@ -86,9 +87,9 @@ func (k *keeper) set(key, value string) {
 		if err != nil || len(configs) != len(k.c.BrokerIDs()) {
 			return false
 		}
-		for _, of := range configs {
+		for _, broker := range configs {
 			has := false
-			for _, s := range of.Configs {
+			for _, s := range broker.Configs {
 				has = has || s.Key == key && s.MaybeValue() == value
 			}
 			if !has {
@@ -99,9 +100,8 @@ func (k *keeper) set(key, value string) {
 	})
 }
 
-// produce writes records of 30 days ago to a new topic that every broker leads
-// a partition of.
-func (k *keeper) produce(topic string, configs map[string]*string, count int) {
+// produce writes 30-day-old records to a new topic in which every broker leads a partition.
+func (k *retentionChecker) produce(topic string, configs map[string]*string, count int) {
 	k.t.Helper()
 	ctx, cancel := k.context()
 	defer cancel()
@@ -120,25 +120,25 @@ func (k *keeper) produce(topic string, configs map[string]*string, count int) {
 	}
 }
 
-// holdsAll waits until every broker has gone through all its logs and deleted
-// what is to be deleted, then counts.
-func (k *keeper) holdsAll(when string) {
+// holdsAll waits until every broker has completed a retention pass, and then verifies that all old
+// records remain.
+func (k *retentionChecker) holdsAll(when string) {
 	k.t.Helper()
 	ctx, cancel := k.context()
 	defer cancel()
-	for range 2 { // the first pass may have begun before, or be at another log
-		k.expiry++
-		topic, soon := fmt.Sprintf("expired-%d", k.expiry), "1000"
+	for range 2 { // the first pass may have started earlier or may still be processing another log
+		k.expiredTopics++
+		topic, soon := fmt.Sprintf("expired-%d", k.expiredTopics), "1000"
 		k.produce(topic, map[string]*string{"retention.ms": &soon}, 3)
-		poll(ctx, k.t, "retention "+when, func() bool { return k.held(ctx, topic) == 0 })
+		poll(ctx, k.t, "retention "+when, func() bool { return k.countRecords(ctx, topic) == 0 })
 	}
-	if n := k.held(ctx, "old"); n != oldRecords {
+	if n := k.countRecords(ctx, "old"); n != oldRecords {
 		k.t.Fatalf("%s %d of %d records are there", when, n, oldRecords)
 	}
 }
 
-// held counts a topic's records; -1 while that cannot be told.
-func (k *keeper) held(ctx context.Context, topic string) int64 {
+// countRecords returns the number of records in a topic, or -1 if the offsets are unavailable.
+func (k *retentionChecker) countRecords(ctx context.Context, topic string) int64 {
 	from, err := k.admin.ListStartOffsets(ctx, topic)
 	if err != nil || from.Error() != nil {
 		return -1

@@ -15,24 +15,24 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// firstRelease is the commit whose data folders must open for ever.
+// firstRelease is the commit whose data directories every later release must be able to open.
 const firstRelease = "2b999bd"
 
-// TestRollsBegunByTheFirstRelease: its service dies between two brokers, today's
-// takes the folder over and goes on as approved, in both rolls of brokers. Where an
-// approved file would lose records, the rest is offered anew with that reason.
-func TestRollsBegunByTheFirstRelease(t *testing.T) {
+// The first release is killed between two brokers, in each of the two broker rolling restarts. The
+// current release takes over its data directory and continues the approved plan. If an approved
+// file would lose records, it reports that and offers the remaining steps as a new plan.
+func TestFirstRelease_RollingRestartsResume(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	release := built(t, firstRelease)
+	release := buildRelease(t, firstRelease)
 	for _, c := range []struct {
 		name string
 		mode cluster.Mode
-		keep bool // records for ever, by a dynamic setting
+		keep bool // unlimited retention through a dynamic config
 	}{{"into migration mode", cluster.ZKMigrating, false}, {"into KRaft mode", cluster.KRaft, false}, {"into KRaft mode with records kept for ever", cluster.KRaft, true}} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			k := &keeper{t: t, c: startCluster(t, lab.Options{ExtraBroker: []string{"log.retention.hours=168", "log.retention.check.interval.ms=2000"}})}
+			k := &retentionChecker{t: t, c: startCluster(t, lab.Options{ExtraBroker: []string{"log.retention.hours=168", "log.retention.check.interval.ms=2000"}})}
 			k.admin = adminOf(t, k.c)
 			if c.keep {
 				k.set("log.retention.ms", "-1")
@@ -66,16 +66,16 @@ func TestRollsBegunByTheFirstRelease(t *testing.T) {
 	}
 }
 
-// built is a release from this repository's history.
-func built(t *testing.T, commit string) string {
+// buildRelease builds a commit of this repository and returns the path of the binary.
+func buildRelease(t *testing.T, commit string) string {
 	t.Helper()
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "migrator")
 	for _, line := range []string{"git -C ../.. archive --format=tar " + commit + " | tar -x -C " + dir, "cd " + dir + " && CGO_ENABLED=0 go build -o " + binary + " ./cmd/migrator"} {
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", line)
 		cmd.Env = os.Environ()
-		if said, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("release %s must be in this clone: %v: %s", commit, err, strings.TrimSpace(string(said)))
+		if output, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("release %s must be in this clone: %v: %s", commit, err, strings.TrimSpace(string(output)))
 		}
 	}
 	return binary

@@ -11,9 +11,9 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// TestPreflightNamesWhatWouldHinderAWayBack: notices that others left, more than
-// Kafka's own client can list, and a login that may only read.
-func TestPreflightNamesWhatWouldHinderAWayBack(t *testing.T) {
+// Two conditions would prevent a revert: read-only ZooKeeper credentials, and more change
+// notifications than Kafka's ZooKeeper client can list.
+func TestPreflight_ReportsRevertBlockers(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{})
@@ -29,8 +29,8 @@ func TestPreflightNamesWhatWouldHinderAWayBack(t *testing.T) {
 	if _, err := conn.SetACL("/", append(zk.WorldACL(zk.PermRead), zk.DigestACL(zk.PermAll, "admin", "admin")...), stat.Aversion); err != nil {
 		t.Fatal(err)
 	}
-	if blocks, _, said := preflight(ctx, t, config); !slices.Contains(blocks, "MIG431") {
-		t.Errorf("a login that may only read: blocks %v\n%s", blocks, said)
+	if blocks, _, output := preflight(ctx, t, config); !slices.Contains(blocks, "MIG431") {
+		t.Errorf("a login that may only read: blocks %v\n%s", blocks, output)
 	}
 	if err := conn.AddAuth("digest", []byte("admin:admin")); err != nil {
 		t.Fatal(err)
@@ -39,10 +39,10 @@ func TestPreflightNamesWhatWouldHinderAWayBack(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	const piled, atOnce = 160_000, 1000
-	for first := 0; first < piled; first += atOnce {
+	const notifications, batchSize = 160_000, 1000
+	for first := 0; first < notifications; first += batchSize {
 		var ops []any
-		for n := range atOnce {
+		for n := range batchSize {
 			ops = append(ops, &zk.CreateRequest{Path: fmt.Sprintf("/config/changes/config_change_%010d", first+n+1000),
 				Data: []byte(`{"version":2,"entity_path":"topics/orders"}`), Acl: zk.WorldACL(zk.PermAll)})
 		}
@@ -50,8 +50,8 @@ func TestPreflightNamesWhatWouldHinderAWayBack(t *testing.T) {
 			t.Fatalf("notice %d: %v", first, err)
 		}
 	}
-	_, warnings, said := preflight(ctx, t, config)
-	if !slices.Contains(warnings, "MIG249") || !lineMentions(said, "MIG249", "/config/changes", fmt.Sprint(piled)) {
-		t.Errorf("%d notices: warnings %v\n%s", piled, warnings, said)
+	_, warnings, output := preflight(ctx, t, config)
+	if !slices.Contains(warnings, "MIG249") || !lineMentions(output, "MIG249", "/config/changes", fmt.Sprint(notifications)) {
+		t.Errorf("%d notices: warnings %v\n%s", notifications, warnings, output)
 	}
 }

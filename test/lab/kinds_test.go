@@ -14,9 +14,9 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// TestAClientMetricsSubscription: whoever makes one during dual write has it end at
-// the next failover. It is an alarm, and gone with the subscription.
-func TestAClientMetricsSubscription(t *testing.T) {
+// A client metrics subscription that is created during dual write would end dual write at the next
+// failover. It raises an alarm, which clears when the subscription is deleted.
+func TestClientMetrics_SubscriptionBlocksUntilDeleted(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{})
@@ -26,7 +26,7 @@ func TestAClientMetricsSubscription(t *testing.T) {
 	op.blocksFor("zookeeper-kinds", "--delete --name slow")
 	subscribe(t, c, "")
 	op.until("the block ends with the subscription", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
-	op.forceElection() // with what is deleted the next controller has nothing to give up at
+	op.forceElection() // the deleted subscription must not make the next controller fail
 	op.showsGate("dual-write", "pass", "")
 	op.showsGate("parity", "pass", "")
 }
@@ -54,9 +54,9 @@ func alterMetrics(ctx context.Context, client *kgo.Client, interval string) erro
 	}
 	resource.Configs = append(resource.Configs, config)
 	req.Resources = append(req.Resources, resource)
-	answer, err := req.RequestWith(ctx, client)
+	resp, err := req.RequestWith(ctx, client)
 	if err != nil {
 		return err
 	}
-	return kerr.ErrorForCode(answer.Resources[0].ErrorCode)
+	return kerr.ErrorForCode(resp.Resources[0].ErrorCode)
 }

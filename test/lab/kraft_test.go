@@ -29,51 +29,51 @@ type kraftShape struct {
 	version     string
 	dynamic     bool
 	voters      int
-	spares      int // machines for new controllers, with nothing on them
-	moreBrokers int // beyond two
-	// combined: the voters are the brokers.
+	spares      int // empty hosts for new controllers
+	moreBrokers int // in addition to the default two
+	// combined makes the voters act as the brokers too.
 	combined bool
 	wildcard bool     // controllers have listeners=CONTROLLER://:PORT and no advertised address
-	heap     string   // of every node; empty: the lab's
-	jvm      []string // further options of every node
-	extra    []string // lines for every node
-	login    string   // `quorum` of migrations.yaml
+	heap     string   // heap size of every node; empty uses the lab's default
+	jvm      []string // additional JVM options for every node
+	extra    []string // additional properties for every node
+	login    string   // the `quorum` section of migrations.yaml
 }
 
 func (s kraftShape) String() string {
 	return fmt.Sprintf("%s-%s-%d", s.version, map[bool]string{false: "static", true: "dynamic"}[s.dynamic], s.voters)
 }
 
-// kraft is such a cluster, and a person with a shell.
+// kraft is a KRaft cluster with helpers that run the CLI as an operator would.
 type kraft struct {
 	*lab.Cluster
 	kraftShape
 	t            *testing.T
 	ctx          context.Context
-	ids          []int32 // of voters, then spares
+	ids          []int32 // voters, then spares
 	config, data string
-	server       string // of the service, where the cluster has one
+	server       string // URL of the service, if the cluster has one
 	admin        *kadm.Client
-	made         []string // topics whose creation was acknowledged
+	created      []string // topics whose creation was acknowledged
 }
 
 const kraftClusterID = "q1Sh-9_ISia_zwGINzRvyQ"
 
-func personAt(t *testing.T, c *lab.Cluster) *kraft {
+func newKRaft(t *testing.T, c *lab.Cluster) *kraft {
 	ctx, cancel := within(t.Context(), 4*time.Minute)
 	t.Cleanup(cancel)
 	dir := t.TempDir()
 	return &kraft{Cluster: c, t: t, ctx: ctx, ids: c.ControllerIDs(), admin: adminOf(t, c), config: filepath.Join(dir, "migrations.yaml"), data: filepath.Join(dir, "data")}
 }
 
-// startKRaft formats with Kafka's own tool and starts all but the spares.
+// startKRaft formats the nodes with Kafka's StorageTool and starts all except the spares.
 func startKRaft(t *testing.T, shape kraftShape) *kraft {
 	t.Helper()
 	o := lab.Options{Bare: true, Heap: shape.heap, JVM: shape.jvm, Version: shape.version, Brokers: 2 + shape.moreBrokers, Controllers: shape.voters + shape.spares}
 	if shape.combined {
-		o.Brokers = shape.voters // for their ports
+		o.Brokers = shape.voters // reserves their ports
 	}
-	k := personAt(t, startCluster(t, o))
+	k := newKRaft(t, startCluster(t, o))
 	k.kraftShape = shape
 	voters := k.ids[:shape.voters]
 	var initial []string
@@ -91,11 +91,11 @@ func startKRaft(t *testing.T, shape kraftShape) *kraft {
 		group.Go(func() error { _, err := k.Tool(k.ctx, fmt.Sprint(id), "kafka.tools.StorageTool", args...); return err })
 	}
 	k.must(group.Wait())
-	for _, some := range [][]int32{voters, k.brokers()} { // a broker of 4.1.1 that starts during the first elections may never register
+	for _, some := range [][]int32{voters, k.brokers()} { // a 4.1.1 broker that starts during the first elections may never register
 		k.each(k.Start, some...)
 		k.each(k.Ready, some...)
 	}
-	k.describe(voters...)
+	k.writeConfig(voters...)
 	return k
 }
 
@@ -130,8 +130,8 @@ func (k *kraft) properties(id int32) string {
 	return strings.Join(append(lines, k.extra...), "\n") + "\n"
 }
 
-// describe writes migrations.yaml with these controllers.
-func (k *kraft) describe(controllers ...int32) {
+// writeConfig writes migrations.yaml with these controllers.
+func (k *kraft) writeConfig(controllers ...int32) {
 	text := fmt.Sprintf("migrations:\n  - name: payments\n    kafka: {version: %s, bootstrap: [%s]}\n    gates: {step_timeout: 3m}\n    broker_defaults: &node\n      access: {kind: local}\n      commands:\n", k.version, strings.Join(k.Bootstrap(), ", "))
 	for _, verb := range []string{"start", "stop", "kill", "running"} {
 		text += fmt.Sprintf("        %s: [%q, lab, ctl, --dir, %q, %[1]s, \"{id}\"]\n", verb, migratorBinary(), k.Dir())
@@ -162,8 +162,8 @@ func (k *kraft) each(do func(context.Context, string) error, ids ...int32) {
 	}
 }
 
-// burn kills nodes and takes their disks away; unearth puts the disks back.
-func (k *kraft) burn(ids ...int32) {
+// loseDisks kills nodes and moves their log directories away. restoreDisks moves them back.
+func (k *kraft) loseDisks(ids ...int32) {
 	k.each(k.Kill, ids...)
 	for _, id := range ids {
 		k.must(os.RemoveAll(k.DataDir(id) + ".burnt"))
@@ -171,7 +171,7 @@ func (k *kraft) burn(ids ...int32) {
 	}
 }
 
-func (k *kraft) unearth(ids ...int32) {
+func (k *kraft) restoreDisks(ids ...int32) {
 	for _, id := range ids {
 		k.must(os.Rename(k.DataDir(id)+".burnt", k.DataDir(id)))
 	}
@@ -184,8 +184,9 @@ func (k *kraft) args(more ...string) []string {
 	return append(append([]string{"quorum"}, more...), "--config", k.config, "--data", k.data)
 }
 
-// says requires an exit code, and values in the output: commands, flags or the test's own input.
-func (k *kraft) says(args []string, exit int, values ...string) string {
+// expectOutput runs the CLI and requires an exit code, and values in the output: commands, flags or
+// the test's own input.
+func (k *kraft) expectOutput(args []string, exit int, values ...string) string {
 	k.t.Helper()
 	out, errs := k.run(args, exit)
 	for _, value := range values {
@@ -194,10 +195,11 @@ func (k *kraft) says(args []string, exit int, values ...string) string {
 	return out + errs
 }
 
-// commandIn is the last command of a verb in what migrator said, as a shell would split it.
-func (k *kraft) commandIn(said, verb string) []string {
+// suggestedCommand returns the last command with the verb in migrator's output, split as a shell
+// would split it.
+func (k *kraft) suggestedCommand(output, verb string) []string {
 	k.t.Helper()
-	found := regexp.MustCompile("migrator (quorum "+verb+" payments[^`\n]*)").FindAllStringSubmatch(said, -1)
+	found := regexp.MustCompile("migrator (quorum "+verb+" payments[^`\n]*)").FindAllStringSubmatch(output, -1)
 	if found == nil {
 		k.t.Fatalf("no %s is offered", verb)
 	}
@@ -206,8 +208,8 @@ func (k *kraft) commandIn(said, verb string) []string {
 	return args
 }
 
-// becomes waits for a verdict.
-func (k *kraft) becomes(want quorum.Verdict) (h quorumStatus) {
+// waitForVerdict polls the quorum status until it has the wanted verdict.
+func (k *kraft) waitForVerdict(want quorum.Verdict) (h quorumStatus) {
 	k.t.Helper()
 	ctx, cancel := within(k.ctx, 30*time.Second)
 	defer cancel()
@@ -219,53 +221,55 @@ func (k *kraft) becomes(want quorum.Verdict) (h quorumStatus) {
 	return h
 }
 
-// leaderFirst are the voters of a healthy quorum.
-func (k *kraft) leaderFirst() []int32 {
-	h := k.becomes(quorum.Healthy)
+// votersLeaderFirst waits for a healthy quorum and returns its voters, starting with the leader.
+func (k *kraft) votersLeaderFirst() []int32 {
+	h := k.waitForVerdict(quorum.Healthy)
 	return append([]int32{h.Leader.ID}, slices.DeleteFunc(h.VoterIDs(), func(id int32) bool { return id == h.Leader.ID })...)
 }
 
 const kraftRetention = "123456789"
 
-func (k *kraft) tryTopic(ctx context.Context, name string) error {
+func (k *kraft) tryCreateTopic(ctx context.Context, name string) error {
 	_, err := k.admin.CreateTopic(ctx, 1, int16(min(3, len(k.BrokerIDs()))), map[string]*string{"retention.ms": new(kraftRetention)}, name)
 	if err == nil || errors.Is(err, kerr.TopicAlreadyExists) {
-		k.made = append(k.made, name)
+		k.created = append(k.created, name)
 		return nil
 	}
 	return err
 }
 
-// topics makes so many, each with a setting.
-func (k *kraft) topics(prefix string, n int) {
+// createTopics creates n topics, each with a config override.
+func (k *kraft) createTopics(prefix string, n int) {
 	k.t.Helper()
 	for i := range n {
-		poll(k.ctx, k.t, "a topic is made", func() bool { return k.tryTopic(k.ctx, fmt.Sprintf("%s-%d", prefix, i)) == nil })
+		poll(k.ctx, k.t, "a topic is made", func() bool { return k.tryCreateTopic(k.ctx, fmt.Sprintf("%s-%d", prefix, i)) == nil })
 	}
 }
 
-// holdsAll asks the brokers for every acknowledged topic and its setting, after a new one has shown that they follow the quorum.
-func (k *kraft) holdsAll() {
+// verifyTopics checks that the brokers have every acknowledged topic and its config. It first
+// creates a new topic to confirm that they follow the quorum.
+func (k *kraft) verifyTopics() {
 	k.t.Helper()
-	k.topics(fmt.Sprint("proof", len(k.made)), 1)
+	k.createTopics(fmt.Sprint("proof", len(k.created)), 1)
 	var configs kadm.ResourceConfigs
 	poll(k.ctx, k.t, "a broker knows the newest topic", func() bool {
-		configs, _ = k.admin.DescribeTopicConfigs(k.ctx, k.made...)
-		newest, err := configs.On(k.made[len(k.made)-1], nil)
+		configs, _ = k.admin.DescribeTopicConfigs(k.ctx, k.created...)
+		newest, err := configs.On(k.created[len(k.created)-1], nil)
 		return err == nil && newest.Err == nil
 	})
-	for _, name := range k.made {
+	for _, name := range k.created {
 		c, err := configs.On(name, nil)
 		if !slices.ContainsFunc(c.Configs, func(c kadm.Config) bool { return c.Key == "retention.ms" && c.MaybeValue() == kraftRetention }) {
 			k.t.Errorf("topic %s or its setting is lost: %v %v", name, err, c.Err)
 		}
 	}
-	k.t.Logf("figure: %d topics with their settings were looked for", len(k.made))
+	k.t.Logf("figure: %d topics with their settings were looked for", len(k.created))
 }
 
-// load produces with acks=all. serves waits for ten more records; end reads all of them back.
-func (k *kraft) load() (serves, end func()) {
-	k.topics("load", 1)
+// startProducer produces with acks=all. awaitAcks waits for ten more records, and end stops
+// producing and reads all records back.
+func (k *kraft) startProducer() (awaitAcks, end func()) {
+	k.createTopics("load", 1)
 	client, err := kgo.NewClient(kgo.SeedBrokers(k.Bootstrap()...), kgo.DefaultProduceTopic("load-0"), kgo.MetadataMinAge(250*time.Millisecond), awaitNewTopics)
 	k.must(err)
 	k.t.Cleanup(client.Close)
@@ -285,12 +289,12 @@ func (k *kraft) load() (serves, end func()) {
 		}
 		return nil
 	})
-	serves = func() {
+	awaitAcks = func() {
 		from := acked.Load()
 		poll(k.ctx, k.t, "brokers take records", func() bool { return acked.Load() >= from+10 })
 	}
-	serves()
-	return serves, func() {
+	awaitAcks()
+	return awaitAcks, func() {
 		stop()
 		k.must(group.Wait())
 		reader, err := kgo.NewClient(kgo.SeedBrokers(k.Bootstrap()...), kgo.ConsumeTopics("load-0"))

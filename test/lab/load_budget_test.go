@@ -103,12 +103,12 @@ func (op *operator) measureLoad(c *lab.Cluster, standIn int32, partitions int) {
 
 // measureServers returns ZooKeeper's requests a second, and each broker's percentage of a core.
 func measureServers(t *testing.T, c *lab.Cluster, span time.Duration) (requests float64, cpu []float64) {
-	packets, before := received(t, c), brokerTicks(t, c)
+	packets, before := zooKeeperRequestCount(t, c), brokerTicks(t, c)
 	time.Sleep(span)
 	for i, ticks := range brokerTicks(t, c) {
 		cpu = append(cpu, (ticks-before[i])/span.Seconds())
 	}
-	return float64(received(t, c)-packets) / span.Seconds(), cpu
+	return float64(zooKeeperRequestCount(t, c)-packets) / span.Seconds(), cpu
 }
 
 // brokerTicks is each broker's CPU time in hundredths of a second.

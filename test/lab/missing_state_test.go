@@ -69,12 +69,12 @@ func TestMissingState_AfterAControllerCrashNoLongerFailsEveryFullSync(t *testing
 	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "1m"})
 	nodes := op.drive(5*time.Minute, offers("hybrid")).Nodes
 	leader := nodes[slices.IndexFunc(nodes, func(n status.Node) bool { return n.Leader })].ID
-	k, zk := personAt(t, c), connectZooKeeper(t, c)
+	k, zk := newKRaft(t, c), connectZooKeeper(t, c)
 	before, _, err := zk.Get("/migration")
 	k.must(err)
 	_, err = k.admin.CreateTopic(t.Context(), 2, 3, nil, "ledger")
 	k.must(err)
-	k.holdsAll()
+	k.verifyTopics()
 
 	op.kill()
 	for _, path := range []string{"/1/state", "/1"} {
@@ -91,7 +91,7 @@ func TestMissingState_AfterAControllerCrashNoLongerFailsEveryFullSync(t *testing
 	t.Logf("repaired after %s: %+v", time.Since(begun), op.status().Story)
 	op.until("the next plan is offered again", 3*time.Minute, func() bool { return offers("hybrid")(op.status()) })
 	t.Logf("dual write resumed after %s", time.Since(begun))
-	k.holdsAll()
+	k.verifyTopics()
 	if exit, out, errs := op.ask("compare", op.name); exit != 0 {
 		t.Errorf("compare exited %d: %s%s", exit, out, errs)
 	}

@@ -83,7 +83,7 @@ func withLegacyListeners(_ context.Context, c *lab.Cluster) error {
 }
 
 // seenByClients is each broker's address, and the ID of the topic orders.
-func (tr traveller) seenByClients() (addresses []string, topicID string) {
+func (tr upgrader) seenByClients() (addresses []string, topicID string) {
 	tr.t.Helper()
 	m, err := adminOf(tr.t, tr.c).Metadata(tr.t.Context(), "orders")
 	if err != nil {
@@ -96,7 +96,7 @@ func (tr traveller) seenByClients() (addresses []string, topicID string) {
 }
 
 // dropTopicID rewrites the znode of orders as an admin tool from before Kafka 2.8 does.
-func (tr traveller) dropTopicID() {
+func (tr upgrader) dropTopicID() {
 	tr.t.Helper()
 	conn := connectZooKeeper(tr.t, tr.c)
 	defer conn.Close()
@@ -106,7 +106,7 @@ func (tr traveller) dropTopicID() {
 	})
 }
 
-func (tr traveller) repairs() {
+func (tr upgrader) repairs() {
 	tr.t.Helper()
 	exit, out, errs := tr.run("repair", tr.name)
 	digest := regexp.MustCompile(`--digest (\w+)`).FindStringSubmatch(out + errs)
@@ -124,7 +124,7 @@ func (op *operator) preflightBlocks(want ...string) {
 	}
 }
 
-func (tr traveller) lostNoRecord() {
+func (tr upgrader) lostNoRecord() {
 	tr.t.Helper()
 	ackedAgain(tr.t.Context(), tr.t, tr.writer, 3)
 	v, err := tr.writer.Verify(tr.t.Context())
@@ -136,10 +136,10 @@ func (tr traveller) lostNoRecord() {
 func TestOldCluster_28KeepsItsAddressesAndTopicIDs(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	y := toKafka4(t, quick(), config.Documented)
+	y := withKafka4Upgrade(t, quick(), config.Documented)
 	y.Software = y.Software[:1]
 	c := startCluster(t, lab.Options{Version: "2.8.2", ExtraBroker: []string{"quota.producer.default=1048576"}, BeforeBrokers: withLegacyListeners})
-	tr := traveller{writer: startWriter(t, c), operator: newOperator(t, c, y)}
+	tr := upgrader{writer: startWriter(t, c), operator: newOperator(t, c, y)}
 	addresses, topicID := tr.seenByClients()
 	starts := tr.starts(c.BrokerIDs())
 	tr.preflightBlocks("MIG455")
@@ -159,7 +159,7 @@ func TestOldCluster_28KeepsItsAddressesAndTopicIDs(t *testing.T) {
 	for _, name := range []string{catalog.Software, string(cluster.Load)} {
 		tr.drive(10*time.Minute, func(s status.Status) bool { return s.Step != nil && s.Plan.Name == name && s.Step.Kind == plan.Roll })
 		tr.dropTopicID()
-		tr.isHeldBy(gates.TopicIDsStored, "orders")
+		tr.driveUntilGateFails(gates.TopicIDsStored, "orders")
 		t.Log(tr.must("status", tr.name))
 		tr.repairs()
 	}
@@ -177,12 +177,12 @@ const releaseWithoutTranslation = "06859616"
 func TestOldCluster_APlanOfAnEarlierReleaseContinues(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	earlier := built(t, releaseWithoutTranslation)
-	y := toKafka4(t, quick(), config.Documented)
+	earlier := buildRelease(t, releaseWithoutTranslation)
+	y := withKafka4Upgrade(t, quick(), config.Documented)
 	y.Software = y.Software[:1]
 	// listeners takes precedence over port, so the approved files are still right.
 	c := startCluster(t, lab.Options{Version: "2.8.2", ExtraBroker: []string{"port={port}"}})
-	tr := traveller{writer: startWriter(t, c), operator: servedBy(t, earlier, c, y.Name, c.MigrationsYAML(y))}
+	tr := upgrader{writer: startWriter(t, c), operator: servedBy(t, earlier, c, y.Name, c.MigrationsYAML(y))}
 	starts := tr.starts(c.BrokerIDs())
 	digest := tr.drive(5*time.Minute, func(s status.Status) bool {
 		return s.Step != nil && s.Plan.Name == catalog.Software && s.Step.Kind == plan.Roll && s.Step.StoppedNode()

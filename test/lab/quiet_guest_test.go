@@ -21,18 +21,18 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// What a resting migration may cost, in requests a second beyond what the servers get
-// as soon as migrator is stopped, whoever sends them: brokers ask ZooKeeper about each
-// change that we make.
+// Limits for an idle migration, in requests per second above the rate with migrator stopped.
+// Requests from all clients count, because brokers query ZooKeeper after each change that migrator
+// makes.
 const (
-	mostAtZooKeeper = 20
-	mostAtBroker    = 5
+	maxZooKeeperRate = 20
+	maxBrokerRate    = 5
 )
 
-// TestAQuietGuest counts at the servers what a resting migration costs, and the
-// notices that it leaves, in each phase where people rest. MIGRATOR_GUEST_OF is
-// another number of brokers than three.
-func TestAQuietGuest(t *testing.T) {
+// The test measures the requests and change notifications that an idle migration causes on the
+// servers, in each phase in which a cluster may stay. MIGRATOR_GUEST_OF sets the number of brokers
+// (default 3).
+func TestIdleMigration_LimitsRequestRate(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	brokers := 3
@@ -44,7 +44,7 @@ func TestAQuietGuest(t *testing.T) {
 	}
 	c := startCluster(t, lab.Options{Brokers: brokers, JVM: []string{lab.LogRequests}, ZooKeeper: &lab.ZooKeeperOptions{JVM: []string{lab.LogRequests}}})
 	conn := connectZooKeeper(t, c)
-	makeTopic(t.Context(), t, adminAt(t, c.Bootstrap()...), int32(4*brokers), 3, nil, "orders") // brokers follow each other anyway
+	makeTopic(t.Context(), t, adminAt(t, c.Bootstrap()...), int32(4*brokers), 3, nil, "orders") // so that the baseline includes replication traffic
 	op := newOperatorOf(t, c, "payments", c.MigrationsYAML(lab.YAMLOptions{Name: "payments", Soak: "9h", GoodPolls: 2, StepTimeout: "3m"}))
 	soaks := func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.SoakEnd }
 	for _, rest := range []struct {
@@ -52,60 +52,61 @@ func TestAQuietGuest(t *testing.T) {
 		begun func(status.Status) bool
 	}{{cluster.Initial, complete(cluster.Initial)}, {cluster.Load, complete(cluster.Load)}, {cluster.DualWrite, soaks}} {
 		op.drive(time.Duration(brokers)*2*time.Minute, rest.begun)
-		op.pause(20 * time.Second) // notices of the steps are cleared
-		with := measure(t, c)
+		op.pause(20 * time.Second) // let the steps' change notifications be deleted
+		with := measureTraffic(t, c)
 		op.kill()
-		op.pause(20 * time.Second) // its sessions end
-		without := measure(t, c)
+		op.pause(20 * time.Second) // let the service's sessions expire
+		without := measureTraffic(t, c)
 		op.start()
-		notices, _, err := conn.Children("/config/changes")
+		notifications, _, err := conn.Children("/config/changes")
 		zk := with.zooKeeper - without.zooKeeper
-		id, broker := with.most(without)
+		id, broker := with.largestIncrease(without)
 		t.Logf("%s, %d brokers, requests a second more: %.1f at ZooKeeper (%.1f without), %.1f at broker %d; %d notices\nbroker, with: %s\nwithout: %s\nZooKeeper, with: %s\nwithout: %s",
-			rest.phase, brokers, zk, without.zooKeeper, broker, id, len(notices), said(with.brokers[id]), said(without.brokers[id]), said(with.asked), said(without.asked))
-		if err != nil || zk > mostAtZooKeeper || broker > mostAtBroker || len(notices) > 10 {
-			t.Errorf("%s: want at most %d and %d requests a second more, and 10 notices: %v", rest.phase, mostAtZooKeeper, mostAtBroker, err)
+			rest.phase, brokers, zk, without.zooKeeper, broker, id, len(notifications), formatRates(with.brokers[id]), formatRates(without.brokers[id]), formatRates(with.zooKeeperByType), formatRates(without.zooKeeperByType))
+		if err != nil || zk > maxZooKeeperRate || broker > maxBrokerRate || len(notifications) > 10 {
+			t.Errorf("%s: want at most %d and %d requests a second more, and 10 notices: %v", rest.phase, maxZooKeeperRate, maxBrokerRate, err)
 		}
 	}
 }
 
-// traffic is what the servers got a second: each broker by who asked what.
+// traffic contains request rates per second. Each broker's rates are keyed by client and request
+// type.
 type traffic struct {
-	zooKeeper float64
-	asked     map[string]float64 // of it, by question
-	brokers   map[int32]map[string]float64
+	zooKeeper       float64
+	zooKeeperByType map[string]float64 // the ZooKeeper rate by request type and path
+	brokers         map[int32]map[string]float64
 }
 
-// measure goes on for longer than it is from one metadata write at rest to the next.
-func measure(t *testing.T, c *lab.Cluster) traffic {
+// measureTraffic samples for longer than the interval between metadata writes of an idle migration.
+func measureTraffic(t *testing.T, c *lab.Cluster) traffic {
 	t.Helper()
 	span := max(30*time.Second, time.Duration(len(c.BrokerIDs()))*time.Second)
-	tree := filepath.Join(c.Dir(), "nodes", c.ZooKeeperNames()[0], "logs", "requests.log")
-	treeEnd := len(readFile(t, tree))
+	zkLog := filepath.Join(c.Dir(), "nodes", c.ZooKeeperNames()[0], "logs", "requests.log")
+	zkLogEnd := len(readFile(t, zkLog))
 	ends := map[int32]int{}
 	for _, id := range c.BrokerIDs() {
 		ends[id] = len(readFile(t, c.LogPath(id, "requests.log")))
 	}
-	before := received(t, c)
-	time.Sleep(span) // what is measured
-	out := traffic{zooKeeper: float64(received(t, c)-before) / span.Seconds(), brokers: map[int32]map[string]float64{}}
-	out.asked = counted(readFile(t, tree)[treeEnd:], treeQuestion, span)
+	before := zooKeeperRequestCount(t, c)
+	time.Sleep(span) // measurement window
+	out := traffic{zooKeeper: float64(zooKeeperRequestCount(t, c)-before) / span.Seconds(), brokers: map[int32]map[string]float64{}}
+	out.zooKeeperByType = requestRates(readFile(t, zkLog)[zkLogEnd:], zooKeeperRequestPattern, span)
 	for id, end := range ends {
-		out.brokers[id] = counted(readFile(t, c.LogPath(id, "requests.log"))[end:], question, span)
+		out.brokers[id] = requestRates(readFile(t, c.LogPath(id, "requests.log"))[end:], brokerRequestPattern, span)
 	}
 	return out
 }
 
 var (
-	question     = regexp.MustCompile(`"clientId":"([^"]*)","requestApiKeyName":"([^"]*)"`)
-	treeQuestion = regexp.MustCompile(`type:(\w+) .*reqpath:(/?[a-z_]*/?[a-z_]*)`)
+	brokerRequestPattern    = regexp.MustCompile(`"clientId":"([^"]*)","requestApiKeyName":"([^"]*)"`)
+	zooKeeperRequestPattern = regexp.MustCompile(`type:(\w+) .*reqpath:(/?[a-z_]*/?[a-z_]*)`)
 )
 
-// counted is how often a second each question stands in a log.
-func counted(log []byte, question *regexp.Regexp, span time.Duration) map[string]float64 {
+// requestRates returns the rate per second of each kind of request in a request log.
+func requestRates(log []byte, pattern *regexp.Regexp, span time.Duration) map[string]float64 {
 	out := map[string]float64{}
 	for line := range bytes.Lines(log) {
-		if m := question.FindSubmatch(line); m != nil { // the last one may be written in part
+		if m := pattern.FindSubmatch(line); m != nil { // the last line may be incomplete
 			out[string(m[1])+" "+string(m[2])] += 1 / span.Seconds()
 		}
 	}
@@ -121,8 +122,8 @@ func readFile(t *testing.T, path string) []byte {
 	return log
 }
 
-// most is the broker that got most beyond what it had before.
-func (now traffic) most(before traffic) (id int32, more float64) {
+// largestIncrease returns the broker whose request rate rose the most, and the increase.
+func (now traffic) largestIncrease(before traffic) (id int32, more float64) {
 	for _, broker := range slices.Sorted(maps.Keys(now.brokers)) {
 		if m := sum(now.brokers[broker]) - sum(before.brokers[broker]); id == 0 || m > more {
 			id, more = broker, m
@@ -131,26 +132,27 @@ func (now traffic) most(before traffic) (id int32, more float64) {
 	return id, more
 }
 
-func sum(by map[string]float64) float64 {
+func sum(rates map[string]float64) float64 {
 	all := 0.0
-	for _, n := range by {
+	for _, n := range rates {
 		all += n
 	}
 	return all
 }
 
-func said(by map[string]float64) string {
+func formatRates(rates map[string]float64) string {
 	var parts []string
-	for _, who := range slices.Sorted(maps.Keys(by)) {
-		parts = append(parts, fmt.Sprintf("%s %.1f", who, by[who]))
+	for _, key := range slices.Sorted(maps.Keys(rates)) {
+		parts = append(parts, fmt.Sprintf("%s %.1f", key, rates[key]))
 	}
 	return strings.Join(parts, ", ")
 }
 
 var packets = regexp.MustCompile(`(?m)^Received: (\d+)`)
 
-// received is how many requests the server has got since it started.
-func received(t *testing.T, c *lab.Cluster) int {
+// zooKeeperRequestCount returns the number of requests that the server has received since it
+// started.
+func zooKeeperRequestCount(t *testing.T, c *lab.Cluster) int {
 	t.Helper()
 	address, _, _ := strings.Cut(c.ZooKeeperConnect(), "/")
 	conn, err := net.DialTimeout("tcp", address, 5*time.Second)
@@ -161,10 +163,10 @@ func received(t *testing.T, c *lab.Cluster) int {
 	if _, err := fmt.Fprint(conn, "srvr"); err != nil {
 		t.Fatal(err)
 	}
-	said, err := io.ReadAll(conn)
-	m := packets.FindSubmatch(said)
+	output, err := io.ReadAll(conn)
+	m := packets.FindSubmatch(output)
 	if err != nil || m == nil {
-		t.Fatalf("%v: %s", err, said)
+		t.Fatalf("%v: %s", err, output)
 	}
 	n, err := strconv.Atoi(string(m[1]))
 	if err != nil {

@@ -56,7 +56,7 @@ func TestQuorumStatus_NamesWhyAControllerDoesNotStart(t *testing.T) {
 			return cause != nil && cause.Kind == kind && anyEntryHas(s.Advice, "3003", logged)
 		})
 	}
-	k.topics("orders", 1)
+	k.createTopics("orders", 1)
 	k.each(k.Kill, 3003)
 	k.awaitStatus("the start command", advisesStart)
 
@@ -98,9 +98,9 @@ func TestQuorumStatus_SeesBrokersCutOffFromTheLeader(t *testing.T) {
 	t.Parallel()
 	ownHosts := []string{"-Djdk.net.hosts.file=hosts"} // relative to each node's directory
 	k := startKRaft(t, kraftShape{version: "4.4.0", dynamic: true, voters: 3, jvm: ownHosts})
-	k.topics("orders", 1)
+	k.createTopics("orders", 1)
 	k.expect(k.status(0, quorum.Healthy).followedBy(1, 2), "both brokers to follow the leader")
-	k.says(k.args("probe"), 0)
+	k.expectOutput(k.args("probe"), 0)
 	name, err := os.Hostname()
 	k.must(err)
 	resolve := func(ids ...int32) {
@@ -117,11 +117,11 @@ func TestQuorumStatus_SeesBrokersCutOffFromTheLeader(t *testing.T) {
 		k.each(k.Ready, id)
 	}
 	k.awaitStatus("a broker that does not follow", func(s quorumStatus) bool { return s.Verdict == quorum.Degraded && len(quorum.Straying(s.Brokers)) > 0 })
-	k.says(k.args("probe"), 0) // brokers wait for ready controllers, so readiness must not wait for brokers
+	k.expectOutput(k.args("probe"), 0) // brokers wait for ready controllers, so readiness must not wait for brokers
 
 	resolve(k.brokers()...)
 	k.awaitFollowers(1, 2)
 	k.each(k.Kill, 2)
 	k.awaitFollowers(1)
-	k.becomes(quorum.Healthy)
+	k.waitForVerdict(quorum.Healthy)
 }

@@ -162,13 +162,13 @@ func (k *kraft) pollStatus() (s quorumStatus, output string) {
 // advised returns the command that a status offers for a verb.
 func (k *kraft) advised(s quorumStatus, verb string) []string {
 	k.t.Helper()
-	return k.commandIn(strings.Join(s.Advice, "\n"), verb)
+	return k.suggestedCommand(strings.Join(s.Advice, "\n"), verb)
 }
 
 func (k *kraft) plan(args []string) (p quorumPlan) {
 	k.t.Helper()
 	stderr := k.runJSON(args, 4, &p)
-	p.approval = k.commandIn(stderr, args[1])
+	p.approval = k.suggestedCommand(stderr, args[1])
 	return p
 }
 

@@ -180,8 +180,8 @@ func TestQuorumReturn_BrokersOfTheLostSiteLoseNothing(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	for _, shape := range []kraftShape{
-		{version: "3.9.2", extra: snapshotsOften()}, {version: "4.4.0", dynamic: true},
-		{version: "4.4.0", extra: snapshotsOften()}, {version: "3.9.2", dynamic: true},
+		{version: "3.9.2", extra: frequentSnapshots()}, {version: "4.4.0", dynamic: true},
+		{version: "4.4.0", extra: frequentSnapshots()}, {version: "3.9.2", dynamic: true},
 	} {
 		snapshots := shape.extra != nil
 		shape.voters, shape.moreBrokers = 3, 2
@@ -190,10 +190,10 @@ func TestQuorumReturn_BrokersOfTheLostSiteLoseNothing(t *testing.T) {
 			t.Parallel()
 			s := twoSites{startKRaft(t, shape), map[string][][]int32{"1": {{2, 1, 3}, {3, 4, 2}, {1, 2, 3}}, "2": {{2, 3, 1, 4}, {1, 4, 2, 3}}}}
 			// If the active controller froze, site A's brokers could be fenced as well.
-			if s.leaderFirst()[0] == 3003 {
+			if s.votersLeaderFirst()[0] == 3003 {
 				s.each(s.Stop, 3003)
 				s.each(s.Start, 3003)
-				s.becomes(quorum.Healthy)
+				s.waitForVerdict(quorum.Healthy)
 			}
 			atB := s.clientAt([]int32{2, 3})
 			for minISR, assignment := range s.shared {
@@ -203,9 +203,9 @@ func TestQuorumReturn_BrokersOfTheLostSiteLoseNothing(t *testing.T) {
 			s.writeSome(atB, "before", 3)
 
 			lostID := s.forkAtSiteA(snapshots)
-			s.burn(siteA...)
+			s.loseDisks(siteA...)
 			s.each(s.Resume, siteB...)
-			s.becomes(quorum.Lost)
+			s.waitForVerdict(quorum.Lost)
 			p := s.plan(s.args("recover"))
 			s.expect(p.RaiseEpochs, "the plan to raise the leader epochs")
 			s.apply(p)
@@ -218,7 +218,7 @@ func TestQuorumReturn_BrokersOfTheLostSiteLoseNothing(t *testing.T) {
 			}
 			s.writeSome(atB, "filler", 30) // past the offsets that site A has reached
 
-			s.unearth(siteA...)
+			s.restoreDisks(siteA...)
 			s.each(s.Start, 4)
 			s.each(s.Ready, 4)
 			s.rejoinSiteA(snapshots)

@@ -15,14 +15,15 @@ import (
 	"migrator/internal/rehearse/lab/porttest"
 )
 
-// TestQuorumLookAlikesAreNeverForced pauses, stops and hides controllers that are not lost.
-func TestQuorumLookAlikesAreNeverForced(t *testing.T) {
+// Paused, stopped and unreachable controllers are not lost, so they must never lead to a forced
+// recovery.
+func TestQuorum_NoRecoveryForTransientFailures(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	k := startKRaft(t, kraftShape{version: "4.1.1", dynamic: true, voters: 3, spares: 3})
-	k.topics("orders", 3)
+	k.createTopics("orders", 3)
 	all := strings.Join(k.ControllerAddresses()[:3], ",")
-	voters := k.leaderFirst()
+	voters := k.votersLeaderFirst()
 	s := k.status(0, quorum.Healthy, "--controllers", k.address(voters[1]))
 	k.expect(s.hasThreeLiveVoters() && s.Kind == configgen.DynamicQuorum, "one address to reveal the dynamic quorum")
 	s = k.status(0, quorum.Healthy, "--controllers", strings.ReplaceAll(all, "127.0.0.1", "localhost"))
@@ -33,20 +34,20 @@ func TestQuorumLookAlikesAreNeverForced(t *testing.T) {
 	var idle quorumResult
 	k.runJSON(k.args("rejoin"), 0, &idle)
 	k.expect(idle.Plan.Verb == recovery.VerbReturn && len(idle.Plan.Steps) == 0, "a plan without steps")
-	// From here no controller answers, and the brokers know better.
+	// No controller responds at these addresses, but the brokers show that the quorum works.
 	s = k.status(30, quorum.Unknown, "--controllers", strings.Join(k.ControllerAddresses()[3:], ","), "--brokers", k.Bootstrap()[0])
 	k.expect(len(s.Witnesses) > 0, "a broker to show that the quorum commits")
-	metrics := k.watched()
+	metrics := k.startWatch()
 	metrics(`migrator_quorum_headroom{migration="payments"} 1`)
 
 	k.each(k.Pause, voters[0])
-	k.becomes(quorum.Degraded)
-	k.says(k.args("probe"), 0)
-	k.says(k.args("probe", "--node", fmt.Sprint(voters[0])), 1)
+	k.waitForVerdict(quorum.Degraded)
+	k.expectOutput(k.args("probe"), 0)
+	k.expectOutput(k.args("probe", "--node", fmt.Sprint(voters[0])), 1)
 	k.each(k.Pause, voters[1])
 	metrics(`migrator_quorum_state{migration="payments",state="wedged"} 1`)
 	k.expect(!anyEntryHas(k.status(20, quorum.Wedged).Advice, "migrator quorum recover"), "no offer of a recovery")
-	probed := k.says([]string{"quorum", "probe", "--controllers", all, "--within", "1s"}, 1)
+	probed := k.expectOutput([]string{"quorum", "probe", "--controllers", all, "--within", "1s"}, 1)
 	k.expect(slices.ContainsFunc(quorum.Verdicts(), func(v quorum.Verdict) bool { return !v.Commits() && strings.Contains(probed, string(v)) }), "the probe to fail with a verdict")
 	k.refuses(k.args("recover"), recovery.MajorityIntact)
 	k.refuses(k.args("recover", "--lost", fmt.Sprintf("%d,%d", voters[0], voters[1])), recovery.LostNodeRunning)
@@ -63,27 +64,27 @@ func TestQuorumLookAlikesAreNeverForced(t *testing.T) {
 	k.each(k.Start, voters[:2]...)
 	metrics(`migrator_quorum_state{migration="payments",state="healthy"} 1`)
 
-	// A minority: one gets a new disk, and then one is replaced.
-	k.burn(voters[0])
-	k.becomes(quorum.Degraded)
+	// Lose a minority: one controller gets a new disk, and then another is replaced.
+	k.loseDisks(voters[0])
+	k.waitForVerdict(quorum.Degraded)
 	k.heal(k.plan(k.args("rejoin")))
-	k.burn(voters[1])
-	k.describe(voters[0], voters[2], k.ids[3])
-	k.becomes(quorum.Degraded)
+	k.loseDisks(voters[1])
+	k.writeConfig(voters[0], voters[2], k.ids[3])
+	k.waitForVerdict(quorum.Degraded)
 	p := k.plan(k.args("rejoin"))
 	k.expectConfirmedOff(p, voters[1])
 	k.expect(k.apply(p).Health.hasThreeLiveVoters(), "three live voters")
-	k.holdsAll()
+	k.verifyTopics()
 }
 
-// watched runs `quorum watch`; the result waits for a line of its metrics.
-func (k *kraft) watched() func(line string) {
+// startWatch runs `quorum watch` and returns a function that waits for a line in its metrics.
+func (k *kraft) startWatch() func(line string) {
 	address := porttest.Reserve(k.t)
 	cmd := exec.CommandContext(k.ctx, migratorBinary(), k.args("watch", "--listen", address)...)
-	var said captured
-	cmd.Stdout, cmd.Stderr = &said, &said
+	var output captured
+	cmd.Stdout, cmd.Stderr = &output, &output
 	k.must(cmd.Start())
-	k.t.Cleanup(func() { _ = cmd.Wait(); k.t.Logf("watch said:\n%s", said) }) // the test's end kills it
+	k.t.Cleanup(func() { _ = cmd.Wait(); k.t.Logf("watch said:\n%s", output) }) // the process is killed when the test ends
 	return func(line string) {
 		poll(k.ctx, k.t, line, func() bool {
 			resp, err := http.Get("http://" + address + "/metrics")

@@ -15,16 +15,16 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// TestQuorumInspectAgreesWithKafka damages a real log, of two epochs and with a snapshot, and lets
-// Kafka's own code open each copy, at every byte.
-func TestQuorumInspectAgreesWithKafka(t *testing.T) {
+// The test corrupts a real metadata log, which has two epochs and a snapshot, at every byte. It
+// compares the result for each copy with that of Kafka's own code.
+func TestQuorumInspect_AgreesWithKafka(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	k := startKRaft(t, kraftShape{version: "3.9.2", dynamic: true, voters: 1, combined: true, extra: append(snapshotsOften(), "metadata.max.idle.interval.ms=5000")})
-	k.topics("orders", 8)
+	k := startKRaft(t, kraftShape{version: "3.9.2", dynamic: true, voters: 1, combined: true, extra: append(frequentSnapshots(), "metadata.max.idle.interval.ms=5000")})
+	k.createTopics("orders", 8)
 	k.each(k.Stop, k.ids...)
 	k.each(k.Start, k.ids...)
-	k.topics("later", 1)
+	k.createTopics("later", 1)
 	k.each(k.Kill, k.ids...)
 	log := filepath.Join(k.DataDir(k.ids[0]), kraftlog.Folder)
 	segment, err := os.ReadFile(filepath.Join(log, kraftlog.SegmentName(0)))
@@ -33,8 +33,8 @@ func TestQuorumInspectAgreesWithKafka(t *testing.T) {
 	if len(snapshots) < 2 {
 		t.Fatalf("no snapshot beside that of format: %v", snapshots)
 	}
-	kafkaOpens := k.opener()
-	dir, agreed, refused := filepath.Join(k.Dir(), kraftlog.Folder), 0, 0
+	kafkaLogEnd := k.startLogReader()
+	dir, agreed, rejected := filepath.Join(k.Dir(), kraftlog.Folder), 0, 0
 	for at := range segment {
 		flipped := slices.Clone(segment)
 		flipped[at] ^= 0x10
@@ -45,20 +45,21 @@ func TestQuorumInspectAgreesWithKafka(t *testing.T) {
 			}
 			f, _, err := quorumread.Local(k.ctx, dir)
 			k.must(err)
-			if how == "flipped" && f.Damage != "" { // an offset, epoch or format, which Kafka believes unchecked
-				refused++
-			} else if want := kafkaOpens(dir); f.Damage != "" || f.Position().String() != want {
+			if how == "flipped" && f.Damage != "" { // an offset, epoch or format field, which Kafka does not validate
+				rejected++
+			} else if want := kafkaLogEnd(dir); f.Damage != "" || f.Position().String() != want {
 				t.Fatalf("%s at byte %d: %s %s, and Kafka finds %s", how, at, f.Position(), f.Damage, want)
 			} else {
 				agreed++
 			}
 		}
 	}
-	t.Logf("figure: of a segment of %d bytes, %d damaged copies end where Kafka says; %d are refused", len(segment), agreed, refused)
+	t.Logf("figure: of a segment of %d bytes, %d damaged copies end where Kafka says; %d are refused", len(segment), agreed, rejected)
 }
 
-// opener asks one Java process where the log in a folder ends.
-func (k *kraft) opener() func(dir string) string {
+// startLogReader starts one Java process and returns a function that queries it for the end of the
+// metadata log in a directory.
+func (k *kraft) startLogReader() func(dir string) string {
 	jars, errJars := lab.FindJars(k.version)
 	java, errJava := lab.FindJava(k.ctx)
 	cmd := exec.CommandContext(k.ctx, java, "-XX:TieredStopAtLevel=1", "-cp", filepath.Join(jars.Home, "libs", "*"), "testdata/OpenLog.java")
@@ -66,7 +67,7 @@ func (k *kraft) opener() func(dir string) string {
 	in, errIn := cmd.StdinPipe()
 	out, errOut := cmd.StdoutPipe()
 	k.must(errors.Join(errJars, errJava, errIn, errOut, cmd.Start()))
-	k.t.Cleanup(func() { _ = cmd.Wait() }) // the test's end kills it
+	k.t.Cleanup(func() { _ = cmd.Wait() }) // the process is killed when the test ends
 	lines := bufio.NewScanner(out)
 	return func(dir string) string {
 		fmt.Fprintln(in, dir)

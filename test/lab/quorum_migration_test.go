@@ -15,8 +15,8 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// TestQuorumLostInAMigration: revert goes all the way after a recovery.
-func TestQuorumLostInAMigration(t *testing.T) {
+// After a recovery during a migration, a revert to ZooKeeper mode must still complete.
+func TestQuorum_RecoversDuringMigration(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	for name, phase := range map[string]cluster.Phase{"repaired": cluster.Load, "replaced": cluster.DualWrite} {
@@ -30,14 +30,14 @@ func TestQuorumLostInAMigration(t *testing.T) {
 			op := newOperatorOf(t, c, "payments", without("3004|3005"))
 			originals := op.files(c.BrokerIDs())
 			op.drive(6*time.Minute, func(s status.Status) bool { return complete(phase)(s) || atRest(cluster.DualWrite)(s) })
-			k := personAt(t, c)
+			k := newKRaft(t, c)
 			k.config, k.data, k.server = op.config, op.data, "http://"+op.listen
-			k.topics("orders", 5)
+			k.createTopics("orders", 5)
 			op.until("the page shows a healthy quorum", time.Minute, func() bool { return op.status().Quorum.Verdict == quorum.Healthy })
-			k.burn(3002, 3003)
+			k.loseDisks(3002, 3003)
 			op.until("the page shows the loss", time.Minute, func() bool { return op.status().Quorum.Verdict == quorum.Down })
-			if story := op.status().Story; !strings.Contains(story.ToDo, "migrator quorum status") {
-				t.Errorf("the status leads elsewhere: %+v", story)
+			if summary := op.status().Story; !strings.Contains(summary.ToDo, "migrator quorum status") {
+				t.Errorf("the status leads elsewhere: %+v", summary)
 			}
 			op.kill()
 			if name == "replaced" {
@@ -49,10 +49,10 @@ func TestQuorumLostInAMigration(t *testing.T) {
 			if name == "repaired" {
 				k.apply(k.plan(k.args("rejoin")))
 			}
-			op.start() // it repairs a topic that a lost controller has left incomplete in ZooKeeper
-			k.holdsAll()
+			op.start() // the service repairs any topic that a lost controller left incomplete in ZooKeeper
+			k.verifyTopics()
 			op.until("the page shows a whole quorum", time.Minute, func() bool { q := op.status().Quorum; return q != nil && q.Verdict == quorum.Healthy })
-			if name == "replaced" { // forward is open too
+			if name == "replaced" { // the migration can also continue forward
 				op.whileReverting = func(status.Status) {
 					if list, _ := op.property(1, "controller.quorum.voters"); strings.Contains(list, "3002@") {
 						t.Fatalf("the way back gives broker 1 the lost controllers: %s", list)
@@ -61,7 +61,7 @@ func TestQuorumLostInAMigration(t *testing.T) {
 				op.drive(4*time.Minute, func(s status.Status) bool { return s.Soak != nil && s.Soak.ElapsedSeconds > 0 })
 			}
 			op.goesBack(cluster.Initial, originals)
-			k.holdsAll()
+			k.verifyTopics()
 		})
 	}
 }

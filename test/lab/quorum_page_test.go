@@ -54,7 +54,7 @@ func TestQuorumPage_FollowsAClusterWithoutZooKeeper(t *testing.T) {
 
 	k.each(k.Kill, k.ids[0])
 	shows(page, ">degraded<", alive(2), actions)
-	k.burn(k.ids[1])
+	k.loseDisks(k.ids[1])
 	shows(page, "banner critical", alive(1), actions)
 	shows("/", "<title>"+status.LabelCritical)
 

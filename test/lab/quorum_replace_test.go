@@ -25,10 +25,10 @@ func TestQuorumReplace_StaticThenDynamic(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	k := startKRaft(t, kraftShape{version: "4.4.0", voters: 3, spares: 1, wildcard: true})
-	serves, end := k.load()
+	serves, end := k.startProducer()
 	k.refuses(k.args("replace", "--node", "3003"), recovery.VoterHealthy)
-	k.burn(3003)
-	k.becomes(quorum.Degraded)
+	k.loseDisks(3003)
+	k.waitForVerdict(quorum.Degraded)
 	k.heal(k.plan(k.args("replace", "--node", "3003")))
 
 	p := k.plan(k.args("rejoin", "--dynamic"))
@@ -41,23 +41,23 @@ func TestQuorumReplace_StaticThenDynamic(t *testing.T) {
 		k.each(k.Start, id)
 		k.each(k.Ready, id)
 	}
-	k.checkVoterAddresses(k.leaderFirst()[0])
+	k.checkVoterAddresses(k.votersLeaderFirst()[0])
 	serves()
 
-	k.burn(3001)
-	k.describe(3002, 3003, 3004)
-	k.becomes(quorum.Degraded)
+	k.loseDisks(3001)
+	k.writeConfig(3002, 3003, 3004)
+	k.waitForVerdict(quorum.Degraded)
 	p = k.plan(k.args("replace", "--node", "3001", "--with", "3004"))
 	k.expect(anyEntryHas(p.Price, "3001", "unregister-controller"), "the command that unregisters the old ID")
 	k.heal(p)
 	k.checkVoterAddresses(3004)
 
 	// The brokers were started before 3004 existed, and must find it as the leader.
-	for leader := k.leaderFirst()[0]; leader != 3004; leader = k.leaderFirst()[0] {
+	for leader := k.votersLeaderFirst()[0]; leader != 3004; leader = k.votersLeaderFirst()[0] {
 		k.each(k.Stop, leader)
 		k.each(k.Start, leader)
 	}
-	k.holdsAll()
+	k.verifyTopics()
 	end()
 	for _, id := range k.BrokerIDs() {
 		if starts, _ := k.Starts(id); starts != 1 {
@@ -77,10 +77,10 @@ func TestQuorumReplace_InAMigration(t *testing.T) {
 	}
 	op := newOperatorOf(t, c, "payments", without("3004"))
 	op.drive(6*time.Minute, func(s status.Status) bool { return complete(cluster.Load)(s) })
-	k := personAt(t, c)
+	k := newKRaft(t, c)
 	k.config, k.data, k.server = op.config, op.data, "http://"+op.listen
-	k.burn(3003)
-	k.becomes(quorum.Degraded)
+	k.loseDisks(3003)
+	k.waitForVerdict(quorum.Degraded)
 
 	calls := filepath.Join(t.TempDir(), "calls")
 	record := func(text string) string { return fmt.Sprintf(`[sh, -c, 'echo "$0" >> %s', %q]`, calls, text) }
@@ -88,7 +88,7 @@ func TestQuorumReplace_InAMigration(t *testing.T) {
 	text := strings.Replace(without("3003"), "    gates: {", hooks+"    gates: {command: "+record("gate {ids}")+", ", 1)
 	k.must(os.WriteFile(k.config, []byte(text), 0o600))
 	// With another data directory and no API, only the driver lock shows the service.
-	k.says(append(k.args("replace", "--node", "3003", "--with", "3004"), "--data", t.TempDir(), "--server", "http://"+k.address(3003)), 4, "/migrator/driver")
+	k.expectOutput(append(k.args("replace", "--node", "3003", "--with", "3004"), "--data", t.TempDir(), "--server", "http://"+k.address(3003)), 4, "/migrator/driver")
 	p := k.plan(k.args("replace", "--node", "3003", "--with", "3004"))
 	k.expect(slices.Contains(p.Sentences, recovery.ServiceStopped), "a confirmation about the service")
 	k.expect(p.hasStep(recovery.Thaw) && !p.LastPlan, "a thaw hook that is told of the unfinished migration")
@@ -103,7 +103,7 @@ func TestQuorumReplace_InAMigration(t *testing.T) {
 	if got, err := os.ReadFile(calls); !regexp.MustCompile(want + "thaw\n$").Match(got) {
 		t.Errorf("the policy ran as %q (%v)", got, err)
 	}
-	k.holdsAll()
+	k.verifyTopics()
 	op.start()
 	op.drive(4*time.Minute, func(s status.Status) bool { return s.Soak != nil && s.Soak.ElapsedSeconds > 0 })
 }
@@ -113,16 +113,16 @@ func TestQuorumAbort_AfterTheSeedDies(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	k := startKRaft(t, kraftShape{version: "3.9.2", dynamic: true, voters: 3})
-	k.topics("orders", 3)
-	k.burn(3002, 3003)
-	k.becomes(quorum.Lost)
+	k.createTopics("orders", 3)
+	k.loseDisks(3002, 3003)
+	k.waitForVerdict(quorum.Lost)
 	broken := k.properties(3001) + "authorizer.class.name=no.such.Authorizer\n"
 	k.must(os.WriteFile(k.PropertiesPath(3001), []byte(broken), 0o600))
 	p := k.plan(k.args("recover"))
-	k.says(p.approval, 3, "--abort")
+	k.expectOutput(p.approval, 3, "--abort")
 	run := k.lastRun()
 	k.expect(run.Open() && len(run.Details) == p.step(recovery.Await, 3001) && strings.Contains(run.Failure, "3001") && !k.isRunning(3001), "the plan to stop at the wait for controller 3001, which has exited")
-	k.says(k.args("recover", "--anew"), 3, "--abort")
+	k.expectOutput(k.args("recover", "--anew"), 3, "--abort")
 	aborted := k.apply(k.plan(k.args("recover", "--abort"))).Plan
 	k.expect(aborted.Aborts == p.Digest && anyEntryHas(aborted.Left, "migrator quorum recover payments"), "an abort that leads to a new recovery")
 	if got, err := os.ReadFile(k.PropertiesPath(3001)); string(got) != broken {
@@ -130,7 +130,7 @@ func TestQuorumAbort_AfterTheSeedDies(t *testing.T) {
 	}
 	k.must(os.WriteFile(k.PropertiesPath(3001), []byte(k.properties(3001)), 0o600))
 	k.apply(k.plan(k.args("recover")))
-	k.holdsAll()
+	k.verifyTopics()
 }
 
 // checkVoterAddresses compares the voter records in a controller's log with the configured addresses.

@@ -15,27 +15,28 @@ import (
 	"migrator/internal/rehearse/lab/porttest"
 )
 
-// TestQuorumOfTheLostSiteLeadsAgain: after a recovery the two lost controllers start as they were, and elect each other.
-func TestQuorumOfTheLostSiteLeadsAgain(t *testing.T) {
+// After a recovery, the two lost controllers start with their old state and elect their own leader.
+func TestQuorum_LostSiteElectsASecondLeader(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	for _, shape := range []kraftShape{{version: "3.9.2", voters: 3}, {version: "4.1.1", dynamic: true, voters: 3}} {
 		t.Run(shape.String(), func(t *testing.T) {
 			t.Parallel()
 			k := startKRaft(t, shape)
-			k.topics("orders", 3)
-			k.holdsAll()
-			k.burn(3002, 3003)
-			k.becomes(quorum.Lost)
+			k.createTopics("orders", 3)
+			k.verifyTopics()
+			k.loseDisks(3002, 3003)
+			k.waitForVerdict(quorum.Lost)
 			k.apply(k.plan(k.args("recover")))
-			k.topics("since", 3)
+			k.createTopics("since", 3)
 
-			// As behind a cut network, nobody tells the two of the new epoch. In a static quorum a wrong port makes that last.
+			// Simulate a network partition, so that the two do not learn the new epoch. In a static
+			// quorum, a wrong port makes the partition persist.
 			k.each(k.Pause, 1, 2, 3001)
 			for _, id := range k.ids[1:] {
 				k.must(os.WriteFile(k.PropertiesPath(id), []byte(strings.ReplaceAll(k.properties(id), k.address(3001), porttest.Reserve(t))), 0o600))
 			}
-			k.unearth(3002, 3003)
+			k.restoreDisks(3002, 3003)
 			k.each(k.Start, 3002, 3003)
 			k.each(k.Ready, 3002, 3003)
 			k.status(23, quorum.HistoryCut)
@@ -45,34 +46,34 @@ func TestQuorumOfTheLostSiteLeadsAgain(t *testing.T) {
 				k.expect(anyEntryHas(k.status(23, quorum.TwoLeaders).Advice, "migrator quorum rejoin"), "an offer of rejoin")
 			}
 			k.heal(k.plan(k.args("rejoin")))
-			k.holdsAll()
+			k.verifyTopics()
 		})
 	}
 }
 
-// TestQuorumThatWasWipedGetsItsTopicsBack: somebody has formatted the two lost controllers and started them.
-func TestQuorumThatWasWipedGetsItsTopicsBack(t *testing.T) {
+// An operator has reformatted and started the two lost controllers.
+func TestQuorum_RecoversTopicsAfterAWipe(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	for source, shape := range map[string]kraftShape{"controller": {version: "4.1.1", voters: 3, extra: snapshotsOften()}, "broker": {version: "3.9.2", voters: 3}} {
+	for source, shape := range map[string]kraftShape{"controller": {version: "4.1.1", voters: 3, extra: frequentSnapshots()}, "broker": {version: "3.9.2", voters: 3}} {
 		t.Run("from a "+source, func(t *testing.T) {
 			t.Parallel()
 			k := startKRaft(t, shape)
-			k.topics("orders", 39)
-			_, end := k.load()
+			k.createTopics("orders", 39)
+			_, end := k.startProducer()
 			end()
-			metrics := k.watched()
+			metrics := k.startWatch()
 			metrics(`migrator_quorum_commits{migration="payments"} 1`)
 			k.each(k.Kill, 3001, 1, 2)
-			k.burn(3002, 3003)
+			k.loseDisks(3002, 3003)
 			k.startEmpty(3002, 3003)
 			metrics(`migrator_quorum_state{migration="payments",state="history-cut"} 1`)
 			if source == "broker" {
-				k.survivorFollows()
+				k.joinSurvivorToEmptyQuorum()
 			}
 			s := k.status(23, quorum.HistoryCut)
 			k.expect(s.BeforeCut != nil && anyEntryHas(s.Advice, "seen.json"), "the offset that watch recorded, and its file")
-			k.data = t.TempDir() // from here on without the notes of watch
+			k.data = t.TempDir() // continue without the state that watch recorded
 			k.expect(k.status(23, quorum.HistoryCut).BeforeCut == nil, "the disks alone to show the wipe")
 			k.refuses(k.args("rejoin"), recovery.QuorumWiped)
 
@@ -83,32 +84,32 @@ func TestQuorumThatWasWipedGetsItsTopicsBack(t *testing.T) {
 			k.heal(k.plan(k.advised(k.apply(p).Health, "rejoin")))
 			metrics(`migrator_quorum_state{migration="payments",state="healthy"} 1`)
 			k.each(k.Start, k.BrokerIDs()...)
-			k.holdsAll()
-			end() // which reads the records again
+			k.verifyTopics()
+			end() // reads the records back again
 		})
 	}
 }
 
-// TestQuorumAfterTheObviousEdit: two fresh nodes were put into the list beside the survivor.
-// Broker 2 halts at that; broker 1 hears nothing of it, and cannot restart without the other.
-func TestQuorumAfterTheObviousEdit(t *testing.T) {
+// An operator has added two empty nodes to the survivor's voter list. Broker 2 halts as a result.
+// Broker 1 does not see the change and cannot be restarted while broker 2 is down.
+func TestQuorum_RecoversAfterAVoterListEdit(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	k := startKRaft(t, kraftShape{version: "3.9.2", voters: 3, spares: 2})
-	k.topics("orders", 27)
-	_, end := k.load()
+	k.createTopics("orders", 27)
+	_, end := k.startProducer()
 	end()
 	k.each(k.Kill, 3001)
-	k.burn(3002, 3003)
+	k.loseDisks(3002, 3003)
 	edited := []int32{3001, 3004, 3005}
 	edit := strings.NewReplacer("3002@"+k.address(3002), "3004@"+k.address(3004), "3003@"+k.address(3003), "3005@"+k.address(3005))
 	for _, id := range edited {
 		k.must(os.WriteFile(k.PropertiesPath(id), []byte(edit.Replace(k.properties(id))), 0o600))
 	}
-	k.describe(edited...)
+	k.writeConfig(edited...)
 	k.each(k.Pause, 1)
 	k.startEmpty(3004, 3005)
-	k.survivorFollows()
+	k.joinSurvivorToEmptyQuorum()
 	k.each(k.Kill, 2) // unless it has found the new leader already
 
 	k.each(k.Kill, edited...)
@@ -129,7 +130,7 @@ func TestQuorumAfterTheObviousEdit(t *testing.T) {
 	k.must(err)
 	cmd.Stderr = cmd.Stdout
 	k.must(cmd.Start())
-	// While the restart waits, it names a partition that cannot spare broker 1.
+	// While the restart waits, it names a partition that depends on broker 1.
 	partition, restarting := regexp.MustCompile(`\b(orders|load)-\d+-0\b`), false
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		t.Log(lines.Text())
@@ -139,12 +140,12 @@ func TestQuorumAfterTheObviousEdit(t *testing.T) {
 		}
 	}
 	k.must(cmd.Wait())
-	k.each(k.Kill, k.leaderFirst()[0])
-	k.holdsAll()
-	end() // which reads the records again
+	k.each(k.Kill, k.votersLeaderFirst()[0])
+	k.verifyTopics()
+	end() // reads the records back again
 }
 
-// startEmpty starts controllers on new disks, formatted as a person would.
+// startEmpty formats new disks as an operator would, and starts the controllers on them.
 func (k *kraft) startEmpty(ids ...int32) {
 	for _, id := range ids {
 		_, err := k.Tool(k.ctx, fmt.Sprint(id), "kafka.tools.StorageTool", "format", "--cluster-id", kraftClusterID, "--config", k.PropertiesPath(id))
@@ -153,18 +154,19 @@ func (k *kraft) startEmpty(ids ...int32) {
 	k.each(k.Start, ids...)
 }
 
-// survivorFollows lets the empty two pass the epoch of controller 3001, and starts it: it cuts its log, and all three look healthy.
-func (k *kraft) survivorFollows() {
-	kept, _, err := quorumread.Local(k.ctx, k.DataDir(3001))
+// joinSurvivorToEmptyQuorum raises the epoch of the two empty controllers above that of controller
+// 3001, and then starts it. It truncates its metadata log, and all three appear healthy.
+func (k *kraft) joinSurvivorToEmptyQuorum() {
+	survivor, _, err := quorumread.Local(k.ctx, k.DataDir(3001))
 	k.must(err)
 	poll(k.ctx, k.t, "the empty quorum has a later epoch", func() bool {
-		leader := k.becomes(quorum.HistoryCut).Leader
-		if leader != nil && leader.Epoch <= kept.Heard {
+		leader := k.waitForVerdict(quorum.HistoryCut).Leader
+		if leader != nil && leader.Epoch <= survivor.Heard {
 			k.each(k.Kill, leader.ID)
 			k.each(k.Start, leader.ID)
 		}
-		return leader != nil && leader.Epoch > kept.Heard
+		return leader != nil && leader.Epoch > survivor.Heard
 	})
 	k.each(k.Start, 3001)
-	poll(k.ctx, k.t, "the survivor follows", func() bool { return k.becomes(quorum.HistoryCut).Alive == 3 })
+	poll(k.ctx, k.t, "the survivor follows", func() bool { return k.waitForVerdict(quorum.HistoryCut).Alive == 3 })
 }

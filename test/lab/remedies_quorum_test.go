@@ -22,7 +22,7 @@ func TestRemedies_ForAQuorumThatCannotMigrateDoNoHarm(t *testing.T) {
 	y := quick()
 	y.Name = "payments"
 	r := remedyLab{t: t, c: c, zk: connectZooKeeper(t, c), config: writeFile(t, c.MigrationsYAML(y))}
-	k := personAt(t, c)
+	k := newKRaft(t, c)
 	k.voters, r.ctx = len(k.ids), k.ctx
 	for _, id := range k.ids {
 		write(t, c.PropertiesPath(id), k.properties(id))
@@ -46,7 +46,7 @@ func TestRemedies_ForAQuorumThatCannotMigrateDoNoHarm(t *testing.T) {
 		r.must(os.Remove(c.PropertiesPath(id)))
 	}
 
-	tr := traveller{writer: startWriter(t, c), operator: newOperator(t, c, y)}
+	tr := upgrader{writer: startWriter(t, c), operator: newOperator(t, c, y)}
 	tr.preflightBlocks()
 	tr.drive(5*time.Minute, offers(string(cluster.Hybrid)))
 	tr.lostNoRecord()

@@ -53,9 +53,9 @@ func TestRestart_ANewAddressHoldsTheRollAfterOneBroker(t *testing.T) {
 		}})
 	y := quick()
 	y.Name = "payments"
-	tr := traveller{writer: startWriter(t, c), operator: newOperatorOf(t, c, y.Name, withInitScript(t, c.MigrationsYAML(y)))}
+	tr := upgrader{writer: startWriter(t, c), operator: newOperatorOf(t, c, y.Name, withInitScript(t, c.MigrationsYAML(y)))}
 	originals := tr.files(c.BrokerIDs())
-	tr.isOffered(string(cluster.Load))
+	tr.driveUntilOffered(string(cluster.Load))
 	before := tr.starts(c.BrokerIDs())
 
 	write(t, site, "host=127.0.0.1\n")

@@ -12,16 +12,15 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// TestTheSettingsAreKafkasOwn: the table that values are judged by is what Kafka
-// itself prints.
-func TestTheSettingsAreKafkasOwn(t *testing.T) {
+// The tables that validate config values must match the definitions that Kafka prints.
+func TestConfigTables_MatchKafka(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	sameTable(t, "3.9.2", configdef.Table())
-	sameTable(t, "4.1.1", configdef.Table4())
+	checkConfigTable(t, "3.9.2", configdef.Table())
+	checkConfigTable(t, "4.1.1", configdef.Table4())
 }
 
-func sameTable(t *testing.T, version, ours string) {
+func checkConfigTable(t *testing.T, version, ours string) {
 	t.Helper()
 	jars, err := lab.EnsureJars(t.Context(), version, os.Stderr)
 	if err != nil {
@@ -31,11 +30,11 @@ func sameTable(t *testing.T, version, ours string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	said, err := exec.CommandContext(t.Context(), java, "-cp", filepath.Join(jars.Home, "libs", "*"), "../../internal/kafka/configdef/testdata/Settings.java").Output()
+	output, err := exec.CommandContext(t.Context(), java, "-cp", filepath.Join(jars.Home, "libs", "*"), "../../internal/kafka/configdef/testdata/Settings.java").Output()
 	if err != nil {
-		t.Fatalf("%v: %s", err, said)
+		t.Fatalf("%v: %s", err, output)
 	}
-	if diff := cmp.Diff(string(said), ours); diff != "" {
+	if diff := cmp.Diff(string(output), ours); diff != "" {
 		t.Errorf("the table of %s in internal/kafka/configdef (-Kafka's +ours); put Kafka's lines there:\n%s", version, diff)
 	}
 }

@@ -51,14 +51,14 @@ func (l javaLink) use(t *testing.T, major string) {
 }
 
 // upgradesFrom reverts from the middle of the first roll, and then goes to the end.
-func (tr traveller) upgradesFrom(version string, beforeKafka4 func()) {
+func (tr upgrader) upgradesFrom(version string, beforeKafka4 func()) {
 	tr.t.Helper()
 	tr.nothingInTheWay()
-	tr.turnsBack(catalog.Software, plan.FormerSoftware, catalog.Software)
-	tr.runs(version, tr.c.BrokerIDs()...)
-	tr.isOffered(catalog.Upgrade)
+	tr.revertAfterFirstBroker(catalog.Software, plan.FormerSoftware, catalog.Software)
+	tr.checkVersion(version, tr.c.BrokerIDs()...)
+	tr.driveUntilOffered(catalog.Upgrade)
 	beforeKafka4()
-	tr.arrives()
+	tr.finishAndVerify()
 }
 
 func TestOldRelease_24OnJava8ReachesTheNewest(t *testing.T) {
@@ -66,20 +66,20 @@ func TestOldRelease_24OnJava8ReachesTheNewest(t *testing.T) {
 	t.Parallel()
 	java := linkJava(t, "8")
 	// Most such clusters never pinned their protocol version.
-	tr := newTraveller(t, lab.Options{Version: "2.4.1", Java: string(java), Unpinned: true}, config.Documented)
+	tr := newUpgrader(t, lab.Options{Version: "2.4.1", Java: string(java), Unpinned: true}, config.Documented)
 	tr.upgradesFrom("2.4.1", func() { java.use(t, "") })
 }
 
 func TestOldRelease_34ReachesTheNewest(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	newTraveller(t, lab.Options{Version: "3.4.1"}, config.Documented).upgradesFrom("3.4.1", func() {})
+	newUpgrader(t, lab.Options{Version: "3.4.1"}, config.Documented).upgradesFrom("3.4.1", func() {})
 }
 
 func TestOldRelease_28OverSSHWithOldMessageFormats(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	y := toKafka4(t, quick(), config.Documented)
+	y := withKafka4Upgrade(t, quick(), config.Documented)
 	y.CanaryInterval = "500ms"
 	c := startCluster(t, lab.Options{Version: "2.8.2", ExtraBroker: []string{"inter.broker.protocol.version=2.7"}})
 	makeTopic(t.Context(), t, adminOf(t, c), 1, 3, map[string]*string{"message.format.version": kadm.StringPtr("0.10.2")}, "legacy")
@@ -92,7 +92,7 @@ func TestOldRelease_28OverSSHWithOldMessageFormats(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, configs := startHosts(t, c)
-	tr := traveller{writer: startWriter(t, c), operator: newOperatorOf(t, c, y.Name, overSSH(c, configs, y))}
+	tr := upgrader{writer: startWriter(t, c), operator: newOperatorOf(t, c, y.Name, overSSH(c, configs, y))}
 	tr.upgradesFrom("2.8.2", func() {})
 
 	reader, err := kgo.NewClient(kgo.SeedBrokers(c.Bootstrap()...), kgo.ConsumeTopics("legacy"))
@@ -114,7 +114,7 @@ func TestOldRelease_EachPassesPreflight(t *testing.T) {
 	for _, minor := range []string{"2.5", "2.6", "2.7", "3.0", "3.1", "3.2", "3.3", "3.5"} {
 		t.Run(minor, func(t *testing.T) {
 			t.Parallel()
-			y := toKafka4(t, quick(), config.Documented)
+			y := withKafka4Upgrade(t, quick(), config.Documented)
 			c := startCluster(t, lab.Options{Version: release.LatestPatch(minor), Java: string(linkJava(t, "11"))})
 			file := filepath.Join(t.TempDir(), "migrations.yaml")
 			y.Software = y.Software[:1]

@@ -25,14 +25,15 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// traveller is an operator whose nodes have software, with a client that outlives the service.
-type traveller struct {
+// upgrader is an operator that upgrades Kafka, with a client that keeps running across service
+// restarts.
+type upgrader struct {
 	*operator
 	writer *canary.Canary
 }
 
-// toKafka4 gives the nodes their software.
-func toKafka4(t *testing.T, y lab.YAMLOptions, route string) lab.YAMLOptions {
+// withKafka4Upgrade configures the Kafka versions to install on the nodes.
+func withKafka4Upgrade(t *testing.T, y lab.YAMLOptions, route string) lab.YAMLOptions {
 	t.Helper()
 	y.Name, y.Route = "payments", route
 	for _, version := range []string{lab.DefaultVersion, release.Newest} {
@@ -41,21 +42,22 @@ func toKafka4(t *testing.T, y lab.YAMLOptions, route string) lab.YAMLOptions {
 	return y
 }
 
-func newTraveller(t *testing.T, o lab.Options, route string) traveller {
+func newUpgrader(t *testing.T, o lab.Options, route string) upgrader {
 	t.Helper()
-	y := toKafka4(t, quick(), route)
+	y := withKafka4Upgrade(t, quick(), route)
 	c := startCluster(t, o)
-	return traveller{writer: startWriter(t, c), operator: newOperator(t, c, y)}
+	return upgrader{writer: startWriter(t, c), operator: newOperator(t, c, y)}
 }
 
-// startWriter runs transactions and a consumer group beside its plain records.
+// startWriter starts a client that produces plain records and also runs transactions and a consumer
+// group.
 func startWriter(t *testing.T, c *lab.Cluster) *canary.Canary {
 	t.Helper()
-	of := canary.Cluster{Bootstrap: c.Bootstrap()}
-	if err := canary.CreateTopic(t.Context(), of, "orders", 3, 3, 2); err != nil {
+	target := canary.Cluster{Bootstrap: c.Bootstrap()}
+	if err := canary.CreateTopic(t.Context(), target, "orders", 3, 3, 2); err != nil {
 		t.Fatal(err)
 	}
-	writer, err := canary.Start(t.Context(), canary.Options{Cluster: of, Topic: "orders", Interval: 500 * time.Millisecond, MetadataInterval: time.Hour, Probing: canary.ProbeAlways})
+	writer, err := canary.Start(t.Context(), canary.Options{Cluster: target, Topic: "orders", Interval: 500 * time.Millisecond, MetadataInterval: time.Hour, Probing: canary.ProbeAlways})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,8 +65,8 @@ func startWriter(t *testing.T, c *lab.Cluster) *canary.Canary {
 	return writer
 }
 
-// outline is the chosen route, as `plan --journey` has it.
-func (tr traveller) outline() planner.Route {
+// outline returns the chosen route from `plan --journey`.
+func (tr upgrader) outline() planner.Route {
 	tr.t.Helper()
 	exit, out, errs := runMigrator(tr.t.Context(), tr.t, "plan", tr.name, "--config", tr.config, "--journey", "--json")
 	var doc struct{ Routes []planner.Route }
@@ -74,13 +76,14 @@ func (tr traveller) outline() planner.Route {
 	return doc.Routes[0]
 }
 
-func (tr traveller) isOffered(name string) {
+func (tr upgrader) driveUntilOffered(name string) {
 	tr.t.Helper()
 	tr.drive(10*time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval && s.Plan.Name == name })
 }
 
-// isHeldBy continues until a gate fails for these values, and the status gives them as its cause.
-func (tr traveller) isHeldBy(gate string, values ...string) {
+// driveUntilGateFails continues until a gate fails for these values and the status reports them as
+// the cause.
+func (tr upgrader) driveUntilGateFails(gate string, values ...string) {
 	tr.t.Helper()
 	s := tr.drive(10*time.Minute, func(s status.Status) bool {
 		return finished(s) || gateMentions(s, gate, "fail", values...) && mentionsAll(s.Story.Why, values...)
@@ -90,11 +93,11 @@ func (tr traveller) isHeldBy(gate string, values ...string) {
 	}
 }
 
-// turnsBack leaves a plan after its first broker, and finds the files that the brokers had
-// when the plan again was offered.
-func (tr traveller) turnsBack(from string, to cluster.Phase, again string, deaths ...death) {
+// revertAfterFirstBroker reverts the plan from after its first broker. It verifies that the brokers
+// get back the files that they had when the plan restartAt was first offered.
+func (tr upgrader) revertAfterFirstBroker(from string, to cluster.Phase, restartAt string, deaths ...death) {
 	tr.t.Helper()
-	tr.isOffered(again)
+	tr.driveUntilOffered(restartAt)
 	files := tr.files(tr.c.BrokerIDs())
 	tr.drive(10*time.Minute, func(s status.Status) bool {
 		return s.Step != nil && s.Plan.Name == from && s.Step.Kind == plan.Roll && slices.Contains(tr.c.BrokerIDs(), s.Step.Batch[0]) && s.Step.StoppedNode()
@@ -105,33 +108,33 @@ func (tr traveller) turnsBack(from string, to cluster.Phase, again string, death
 		exit, _, _ := tr.run("revert", tr.name, "--to", string(to), "--digest", tr.wayBack(to).Digest, "--confirm", tr.name)
 		return exit == 0
 	})
-	tr.isOffered(again)
+	tr.driveUntilOffered(restartAt)
 	if now := tr.files(tr.c.BrokerIDs()); !maps.Equal(now, files) {
 		tr.t.Errorf("back from %s, the files are not what they were: %v", from, now)
 	}
 }
 
-// runs goes by what each node logged last.
-func (tr traveller) runs(version string, ids ...int32) {
+// checkVersion verifies the Kafka version that each node logged last.
+func (tr upgrader) checkVersion(version string, ids ...int32) {
 	tr.t.Helper()
-	const says = "Kafka version: "
+	const prefix = "Kafka version: "
 	for _, id := range ids {
 		log, err := os.ReadFile(tr.c.LogPath(id, "server.log"))
-		at := strings.LastIndex(string(log), says)
-		if err != nil || at < 0 || !strings.HasPrefix(string(log[at:]), says+version+" ") {
+		at := strings.LastIndex(string(log), prefix)
+		if err != nil || at < 0 || !strings.HasPrefix(string(log[at:]), prefix+version+" ") {
 			tr.t.Errorf("node %d does not run Kafka %s: %v", id, version, err)
 		}
 	}
 }
 
-func (tr traveller) nodes() []int32 { return slices.Concat(tr.c.BrokerIDs(), tr.c.ControllerIDs()) }
+func (tr upgrader) nodes() []int32 { return slices.Concat(tr.c.BrokerIDs(), tr.c.ControllerIDs()) }
 
-// arrives goes on to the end, and looks at it from outside.
-func (tr traveller) arrives() {
+// finishAndVerify completes the upgrade and verifies the result independently of the service.
+func (tr upgrader) finishAndVerify() {
 	tr.t.Helper()
 	tr.drive(10*time.Minute, finished)
 	tr.dies()
-	tr.runs(release.Newest, tr.nodes()...)
+	tr.checkVersion(release.Newest, tr.nodes()...)
 	tr.keptZnodes("last")
 	for id, file := range tr.files(tr.nodes()) {
 		if strings.Contains(file, "\nzookeeper.") || strings.Contains(file, "\ncontroller.quorum.voters") {
@@ -158,31 +161,31 @@ func (tr traveller) arrives() {
 	tr.t.Logf("%d records acknowledged, %d read back; the service died %d times", v.Acked, v.ReadBack, tr.kills)
 }
 
-// TestExpressToKafka4 dies after each kind of action that a journey adds, and meets what
-// has to hold one up: a topic that 4.x refuses, and a client of ZooKeeper.
-func TestExpressToKafka4(t *testing.T) {
+// The test kills the service after each kind of upgrade action. It also includes two conditions
+// that must block the upgrade: a topic that 4.x rejects, and a ZooKeeper client.
+func TestUpgrade_ExpressToKafka4(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	tr := newTraveller(t, lab.Options{Version: "3.7.2"}, config.Express)
+	tr := newUpgrader(t, lab.Options{Version: "3.7.2"}, config.Express)
 	makeTopic(t.Context(), t, adminOf(t, tr.c), 1, 3, map[string]*string{"segment.bytes": kadm.StringPtr("4096"), "message.format.version": kadm.StringPtr("2.8")}, "tiny")
 	tr.nothingInTheWay()
-	said, before := tr.outline(), tr.starts(tr.c.BrokerIDs())
-	tr.isOffered("load")
+	route, before := tr.outline(), tr.starts(tr.c.BrokerIDs())
+	tr.driveUntilOffered("load")
 	const effect = orchestrate.AfterEffect
 	tr.dies(death{effect, plan.Install}, death{effect, plan.RaiseFeature}, death{effect, plan.LastBackup}, death{effect, plan.StopZooKeeper})
 
-	tr.isHeldBy(gates.TakenBy4, "segment.bytes", "tiny")
-	tr.startedSince(before, said.RestartsToKRaft)
+	tr.driveUntilGateFails(gates.TakenBy4, "segment.bytes", "tiny")
+	tr.startedSince(before, route.RestartsToKRaft)
 	if _, err := adminOf(t, tr.c).AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Op: kadm.DeleteConfig, Name: "segment.bytes"}}, "tiny"); err != nil {
 		t.Fatal(err)
 	}
-	guest := connectZooKeeper(t, tr.c)
-	tr.isHeldBy(gates.ZooKeeperUnused, "127.0.0.1")
-	guest.Close()
-	tr.arrives()
-	tr.startedSince(before, said.BrokerRestarts)
+	zkClient := connectZooKeeper(t, tr.c)
+	tr.driveUntilGateFails(gates.ZooKeeperUnused, "127.0.0.1")
+	zkClient.Close()
+	tr.finishAndVerify()
+	tr.startedSince(before, route.BrokerRestarts)
 
-	// Brokers got their last file without a restart.
+	// The brokers' final files were written without a restart, so check that one of them starts.
 	ctx, cancel := within(t.Context(), time.Minute)
 	defer cancel()
 	if err := errors.Join(tr.c.Stop(ctx, "1"), tr.c.Start(ctx, "1"), tr.c.Ready(ctx, "1")); err != nil {
@@ -190,74 +193,75 @@ func TestExpressToKafka4(t *testing.T) {
 	}
 }
 
-func TestTheDocumentedRouteBackFromEachPlan(t *testing.T) {
+func TestUpgrade_DocumentedRouteRevertsEachPlan(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	tr := newTraveller(t, lab.Options{Version: "3.7.2"}, config.Documented)
-	tr.turnsBack(catalog.Software, plan.FormerSoftware, catalog.Software, death{orchestrate.AfterEffect, plan.Install})
-	tr.runs("3.7.2", tr.c.BrokerIDs()...)
-	tr.turnsBack("load", cluster.Initial, "initial")
-	tr.turnsBack("hybrid", cluster.Initial, "initial")
-	tr.runs(lab.DefaultVersion, tr.c.BrokerIDs()...)
-	tr.turnsBack(catalog.Upgrade, plan.FormerSoftware, catalog.Upgrade, death{orchestrate.AfterEffect, plan.Stop}, death{orchestrate.AfterIntent, plan.Install})
-	tr.runs(lab.DefaultVersion, tr.nodes()...)
-	tr.arrives()
+	tr := newUpgrader(t, lab.Options{Version: "3.7.2"}, config.Documented)
+	tr.revertAfterFirstBroker(catalog.Software, plan.FormerSoftware, catalog.Software, death{orchestrate.AfterEffect, plan.Install})
+	tr.checkVersion("3.7.2", tr.c.BrokerIDs()...)
+	tr.revertAfterFirstBroker("load", cluster.Initial, "initial")
+	tr.revertAfterFirstBroker("hybrid", cluster.Initial, "initial")
+	tr.checkVersion(lab.DefaultVersion, tr.c.BrokerIDs()...)
+	tr.revertAfterFirstBroker(catalog.Upgrade, plan.FormerSoftware, catalog.Upgrade, death{orchestrate.AfterEffect, plan.Stop}, death{orchestrate.AfterIntent, plan.Install})
+	tr.checkVersion(lab.DefaultVersion, tr.nodes()...)
+	tr.finishAndVerify()
 }
 
-func TestExpressFromKafka36BackFromEachPlan(t *testing.T) {
+func TestUpgrade_ExpressFrom36RevertsEachPlan(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	tr := newTraveller(t, lab.Options{Version: "3.6.2"}, config.Express)
+	tr := newUpgrader(t, lab.Options{Version: "3.6.2"}, config.Express)
 	for _, from := range []string{"load", "hybrid"} {
-		tr.turnsBack(from, cluster.Initial, "initial", death{orchestrate.AfterEffect, plan.Install})
-		tr.runs("3.6.2", tr.c.BrokerIDs()...)
+		tr.revertAfterFirstBroker(from, cluster.Initial, "initial", death{orchestrate.AfterEffect, plan.Install})
+		tr.checkVersion("3.6.2", tr.c.BrokerIDs()...)
 	}
-	tr.arrives()
+	tr.finishAndVerify()
 }
 
-// A cluster that has seen many upgrades: nobody raised its protocol or its format.
-func TestFromKafka38WithAnOldProtocol(t *testing.T) {
+// The cluster was upgraded many times without raising its protocol or message format version.
+func TestUpgrade_From38WithAnOldProtocol(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	old := []string{"inter.broker.protocol.version=2.8", "log.message.format.version=2.8", "log.message.timestamp.difference.max.ms=86400000"}
-	tr := newTraveller(t, lab.Options{Version: "3.8.1", ExtraBroker: old, ZooKeeperServers: 3, Chroot: "/kafka"}, config.Documented)
+	tr := newUpgrader(t, lab.Options{Version: "3.8.1", ExtraBroker: old, ZooKeeperServers: 3, Chroot: "/kafka"}, config.Documented)
 	tr.nothingInTheWay()
-	said, before := tr.outline(), tr.starts(tr.c.BrokerIDs())
-	tr.arrives()
-	tr.startedSince(before, said.BrokerRestarts)
+	route, before := tr.outline(), tr.starts(tr.c.BrokerIDs())
+	tr.finishAndVerify()
+	tr.startedSince(before, route.BrokerRestarts)
 }
 
-// migrator has the rights of the manual and no more, and users try theirs all the way.
-func TestASecuredClusterGoesToKafka4(t *testing.T) {
+// migrator has only the permissions that the manual lists, and users' permissions are checked
+// throughout.
+func TestUpgrade_SecuredCluster(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	kind := tlsBetweenAll(t)
-	kind.options.Version, kind.yaml = "3.7.2", toKafka4(t, kind.yaml, config.Express)
-	op, rights := kind.start(t)
-	op.drive(10*time.Minute, func(s status.Status) bool { rights.at(s); return finished(s) })
-	tr := traveller{operator: op}
-	tr.runs(release.Newest, tr.nodes()...)
+	kind.options.Version, kind.yaml = "3.7.2", withKafka4Upgrade(t, kind.yaml, config.Express)
+	op, permissions := kind.start(t)
+	op.drive(10*time.Minute, func(s status.Status) bool { permissions.at(s); return finished(s) })
+	tr := upgrader{operator: op}
+	tr.checkVersion(release.Newest, tr.nodes()...)
 }
 
-func TestAFinishedMigrationGoesToKafka4WithZooKeeperOff(t *testing.T) {
+func TestUpgrade_AfterFinalizeWithZooKeeperOff(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	y := quick()
 	y.Name, y.QuorumMode, y.CanaryInterval = "payments", "dynamic", "500ms"
-	tr := traveller{operator: newOperator(t, startCluster(t, lab.Options{}), y)}
+	tr := upgrader{operator: newOperator(t, startCluster(t, lab.Options{}), y)}
 	tr.drive(10*time.Minute, finished)
 	tr.kill()
 	if err := tr.c.Stop(t.Context(), tr.c.ZooKeeperNames()[0]); err != nil {
 		t.Fatal(err)
 	}
-	write(t, tr.config, tr.c.MigrationsYAML(toKafka4(t, y, "")))
+	write(t, tr.config, tr.c.MigrationsYAML(withKafka4Upgrade(t, y, "")))
 	tr.start()
-	tr.isOffered(catalog.Features)
+	tr.driveUntilOffered(catalog.Features)
 	if exit, out, errs := tr.run("advance", tr.name, "--skip", catalog.Features); exit != 0 {
 		t.Fatalf("--skip exited %d: %s%s", exit, out, errs)
 	}
 	if s := tr.drive(time.Minute, finished); s.Revert.Software != lab.DefaultVersion {
 		t.Errorf("without the features the way back is %+v", s.Revert)
 	}
-	tr.runs(release.Newest, tr.nodes()...)
+	tr.checkVersion(release.Newest, tr.nodes()...)
 }

@@ -13,10 +13,10 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// TestKafkaTakesWhatItTookBefore renders whole files in every mode and lets
-// Kafka itself read each: one that it took before it must take afterwards.
-// MIGRATOR_PROPERTIES names a folder with further files.
-func TestKafkaTakesWhatItTookBefore(t *testing.T) {
+// The test renders complete properties files in every mode and has Kafka parse them. If Kafka
+// accepts the original, it must accept every rendering. MIGRATOR_PROPERTIES names a directory of
+// additional files.
+func TestRender_KafkaAcceptsEveryMode(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	files, err := filepath.Glob("testdata/brokers/*.properties")
@@ -30,15 +30,15 @@ func TestKafkaTakesWhatItTookBefore(t *testing.T) {
 		}
 		files = append(files, found...)
 	}
-	taken := 0
-	var all []made
-	for i, said := range kafkaSays(t, files) {
-		if said != "ok" {
-			t.Logf("%s: Kafka does not take it as it is: %s", files[i], said)
+	accepted := 0
+	var all []renderedFile
+	for i, output := range validateWithKafka(t, files) {
+		if output != "ok" {
+			t.Logf("%s: Kafka does not take it as it is: %s", files[i], output)
 			continue
 		}
-		taken++
-		all = append(all, inEveryMode(t, files[i])...)
+		accepted++
+		all = append(all, renderInEveryMode(t, files[i])...)
 	}
 	paths := make([]string, len(all))
 	for i, m := range all {
@@ -47,38 +47,38 @@ func TestKafkaTakesWhatItTookBefore(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for i, said := range kafkaSays(t, paths) {
-		if said != "ok" {
-			t.Errorf("Kafka took %s and refuses what it becomes for %s: %s\n%s", all[i].from, all[i].what, said, all[i].file)
+	for i, output := range validateWithKafka(t, paths) {
+		if output != "ok" {
+			t.Errorf("Kafka took %s and refuses what it becomes for %s: %s\n%s", all[i].from, all[i].what, output, all[i].file)
 		}
 	}
-	t.Logf("%d of %d files are taken as they are", taken, len(files))
-	if taken == 0 {
+	t.Logf("%d of %d files are taken as they are", accepted, len(files))
+	if accepted == 0 {
 		t.Error("none was rendered")
 	}
 }
 
-// made is a file that a broker's one becomes.
-type made struct {
+// renderedFile is a file that was rendered from a broker's original file.
+type renderedFile struct {
 	from, what string
 	file       []byte
 }
 
-func inEveryMode(t *testing.T, path string) []made {
+func renderInEveryMode(t *testing.T, path string) []renderedFile {
 	t.Helper()
 	original, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	s, broker := settingsFor(t, original)
-	var all []made
+	var all []renderedFile
 	render := func(what string, node cluster.Node, mode cluster.Mode, from []byte, extra ...configgen.Setting) []byte {
 		out, err := configgen.Render(node, mode, from, s, extra)
 		if err != nil {
 			t.Errorf("%s: %v", path, err)
 			return from
 		}
-		all = append(all, made{path, what, out.File})
+		all = append(all, renderedFile{path, what, out.File})
 		return out.File
 	}
 	render("KRaft mode", broker, cluster.KRaft, render("migration mode", broker, cluster.ZKMigrating, original))
@@ -89,7 +89,7 @@ func inEveryMode(t *testing.T, path string) []made {
 	return all
 }
 
-// settingsFor are those of a cluster whose brokers all have this file.
+// settingsFor returns the render settings of a cluster whose brokers all have this file.
 func settingsFor(t *testing.T, original []byte) (configgen.Settings, cluster.Node) {
 	t.Helper()
 	const version = "3.9.2"
@@ -122,8 +122,8 @@ func settingsFor(t *testing.T, original []byte) (configgen.Settings, cluster.Nod
 	return s, cluster.Node{ID: id, Role: cluster.Broker}
 }
 
-// kafkaSays has a line for each file: "ok" when Kafka takes it.
-func kafkaSays(t *testing.T, files []string) []string {
+// validateWithKafka returns one line for each file, which is "ok" if Kafka accepts the file.
+func validateWithKafka(t *testing.T, files []string) []string {
 	t.Helper()
 	jars, err := lab.EnsureJars(t.Context(), "", os.Stderr)
 	if err != nil {
@@ -134,13 +134,13 @@ func kafkaSays(t *testing.T, files []string) []string {
 		t.Fatal(err)
 	}
 	cmd := exec.CommandContext(t.Context(), java, append([]string{"-cp", filepath.Join(jars.Home, "libs", "*"), "testdata/TakesConfig.java"}, files...)...)
-	said, err := cmd.Output()
+	output, err := cmd.Output()
 	if err != nil {
-		t.Fatalf("%v: %s", err, said)
+		t.Fatalf("%v: %s", err, output)
 	}
-	lines := strings.Split(strings.TrimSuffix(string(said), "\n"), "\n")
+	lines := strings.Split(strings.TrimSuffix(string(output), "\n"), "\n")
 	if len(lines) != len(files) {
-		t.Fatalf("%d answers for %d files: %s", len(lines), len(files), said)
+		t.Fatalf("%d answers for %d files: %s", len(lines), len(files), output)
 	}
 	return lines
 }

@@ -24,8 +24,8 @@ func adminAt(t *testing.T, seeds ...string) *kadm.Client {
 	return kadm.NewClient(client)
 }
 
-// makeTopic waits while the controller of a cluster that has just started does
-// not know every broker yet.
+// makeTopic creates a topic. It retries while the controller of a newly started cluster does not
+// know every broker yet.
 func makeTopic(ctx context.Context, t *testing.T, admin *kadm.Client, partitions int32, replicas int16, configs map[string]*string, topic string) {
 	t.Helper()
 	poll(ctx, t, "the controller knows brokers enough for topic "+topic, func() bool {

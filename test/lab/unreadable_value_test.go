@@ -13,11 +13,10 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// TestAValueThatControllersFailAt: somebody leaves a number with a blank in
-// ZooKeeper after preflight. Brokers trim it; after the copy each controller in
-// turn fails at it. The status names that and not the broker that waits, and its
-// command ends it.
-func TestAValueThatControllersFailAt(t *testing.T) {
+// After preflight, a number with a leading space is written to ZooKeeper. Brokers trim it, but
+// after the metadata migration each controller in turn fails on it. The status must report the
+// value instead of the waiting broker, and its command must fix the problem.
+func TestControllerFault_UnparsableConfigValue(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{})
@@ -32,18 +31,18 @@ func TestAValueThatControllersFailAt(t *testing.T) {
 	if _, err := conn.Set(path, []byte(data), -1); err != nil {
 		t.Fatal(err)
 	}
-	const mend = "--entity-name orders --alter --add-config min.insync.replicas=2"
+	const fix = "--entity-name orders --alter --add-config min.insync.replicas=2"
 	op.until("the status names the value before the broker, and its cure", time.Minute, func() bool {
 		s := op.status()
 		return strings.Contains(s.Detail, "quorum controller fault") && slices.ContainsFunc(s.Gates, func(g status.Gate) bool {
-			return g.Name == "no-controller-fault" && strings.Contains(g.ToDo, mend)
+			return g.Name == "no-controller-fault" && strings.Contains(g.ToDo, fix)
 		})
 	})
 	t.Log(op.status().Detail)
 	two := "2"
 	poll(ctx, t, "a controller takes the right value", func() bool {
-		answers, err := admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{{Op: kadm.SetConfig, Name: "min.insync.replicas", Value: &two}}, "orders")
-		return err == nil && firstOf(answers) == nil
+		responses, err := admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{{Op: kadm.SetConfig, Name: "min.insync.replicas", Value: &two}}, "orders")
+		return err == nil && firstOf(responses) == nil
 	})
 	op.drive(5*time.Minute, complete(cluster.Load))
 }

@@ -110,8 +110,8 @@ func TestUpgradeHolds_EachHasAWayOn(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	java := linkJava(t, "")
-	tr := newTraveller(t, lab.Options{Java: string(java), ZooKeeperServers: 3}, config.Documented)
-	tr.isOffered(catalog.Upgrade)
+	tr := newUpgrader(t, lab.Options{Java: string(java), ZooKeeperServers: 3}, config.Documented)
+	tr.driveUntilOffered(catalog.Upgrade)
 	registerFormerController(t, tr.c)
 	before := tr.starts(tr.nodes())
 
@@ -122,21 +122,21 @@ func TestUpgradeHolds_EachHasAWayOn(t *testing.T) {
 	tr.must("retry", tr.name)
 
 	client := []string{"billing", "User:ANONYMOUS", "old-library", "1.40.1", "127.0.0.1", "OFFSET_COMMIT", "v1"}
-	tr.isHeldBy(gates.NoOldClients, client...)
+	tr.driveUntilGateFails(gates.NoOldClients, client...)
 	_, shown, _ := tr.run("status", tr.name)
 	t.Log(shown)
 	tr.kill()
 	tr.start()
-	tr.isHeldBy(gates.NoOldClients, client...)
+	tr.driveUntilGateFails(gates.NoOldClients, client...)
 	if levels := tr.requestLogLevels(); !slices.Equal(levels, []string{"INFO"}) {
 		t.Errorf("during the watch, the levels are %v", levels)
 	}
 	tr.must("abandon", tr.name, "--reason", "billing needs a new library")
-	tr.isOffered(catalog.Upgrade)
+	tr.driveUntilOffered(catalog.Upgrade)
 	if levels := tr.requestLogLevels(); !slices.Equal(levels, []string{"WARN"}) {
 		t.Errorf("after abandon, the levels are %v", levels)
 	}
-	tr.isHeldBy(gates.NoOldClients, client...)
+	tr.driveUntilGateFails(gates.NoOldClients, client...)
 	tr.startedSince(before, 0)
 
 	// The Java changes after the check, so a controller dies without a log line.

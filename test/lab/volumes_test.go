@@ -11,11 +11,11 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// TestAWayBackAsInContainers: the folder of each controller is a mount of its own,
-// which nobody can rename, and the first time each stop of a broker on it ends in a
-// kill, so that the broker stays registered until its ZooKeeper session ends. The way
-// back ends all the same, and the next way forward formats the same folders anew.
-func TestAWayBackAsInContainers(t *testing.T) {
+// As in containers, each controller's log directory is a mount point and cannot be renamed. In the
+// first revert, every broker stop is a kill, so the broker stays registered until its ZooKeeper
+// session expires. The revert must still complete, and the next migration must format the same
+// directories again.
+func TestRevert_WithMountPointsAndKilledBrokers(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{})
@@ -24,12 +24,12 @@ func TestAWayBackAsInContainers(t *testing.T) {
 		if err := os.MkdirAll(dir, 0o750); err != nil {
 			t.Fatal(err)
 		}
-		if said, err := exec.Command("mount", "-t", "tmpfs", "-o", "size=256m", "tmpfs", dir).CombinedOutput(); err != nil {
-			t.Fatalf("mount a volume, as root: %v: %s", err, said)
+		if output, err := exec.Command("mount", "-t", "tmpfs", "-o", "size=256m", "tmpfs", dir).CombinedOutput(); err != nil {
+			t.Fatalf("mount a volume, as root: %v: %s", err, output)
 		}
 		t.Cleanup(func() {
-			if said, err := exec.Command("umount", "-l", dir).CombinedOutput(); err != nil {
-				t.Errorf("umount: %v: %s", err, said)
+			if output, err := exec.Command("umount", "-l", dir).CombinedOutput(); err != nil {
+				t.Errorf("umount: %v: %s", err, output)
 			}
 		})
 	}

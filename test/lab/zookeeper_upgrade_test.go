@@ -32,7 +32,7 @@ const (
 func TestZooKeeperUpgrade_From34AsTheManualDescribes(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	y := toKafka4(t, quick(), config.Documented)
+	y := withKafka4Upgrade(t, quick(), config.Documented)
 	y.Software = y.Software[:1]
 	added := zooCfgLinesOfManual(t)
 	e := startOldEnsemble(t)

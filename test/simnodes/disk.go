@@ -12,59 +12,60 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// write keeps the disk up to the cluster.
-func (n *Nodes) write(ctx context.Context) {
-	tick := time.NewTicker(lookEvery)
+// syncLoop keeps the files on disk in sync with the simulated cluster.
+func (n *Nodes) syncLoop(ctx context.Context) {
+	tick := time.NewTicker(syncInterval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-tick.C:
-			n.look()
+			n.syncDisk()
 		}
 	}
 }
 
-// look writes down what happened to the nodes since the last look.
-func (n *Nodes) look() {
+// syncDisk writes the nodes' changes since the last call to disk.
+func (n *Nodes) syncDisk() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	var began []machine
-	for _, news := range n.c.News(n.heard) {
+	var launched []host
+	for _, news := range n.c.News(n.synced) {
 		m := n.nodes[news.Node]
-		ran := n.lives[m.id] != nil
+		ran := n.keepalives[m.id] != nil
 		if news.Runs && !ran {
-			began = append(began, m)
+			launched = append(launched, m)
 		}
-		n.note(m.say(news.Lines))
+		n.recordError(m.appendLog(news.Lines))
 		if ran && !news.Runs {
-			n.note(m.markEnd(news))
-			n.note(n.over(m))
+			n.recordError(m.markCleanShutdown(news))
+			n.recordError(n.stopProcess(m))
 		}
-		if news.Formatted && !news.Runs && m.role == cluster.Controller && !m.formatted() {
-			n.note(n.c.Lose(m.id)) // a way back has moved it aside
+		if news.Formatted && !news.Runs && m.role == cluster.Controller && !m.isFormatted() {
+			n.recordError(n.c.Lose(m.id)) // a revert has archived the log directory
 		}
 	}
-	n.note(n.begin(began))
+	n.recordError(n.startProcesses(launched))
 }
 
-func (n *Nodes) note(err error) {
+func (n *Nodes) recordError(err error) {
 	if n.err == nil {
 		n.err = err
 	}
 }
 
-// markEnd leaves what a broker leaves in its folder at a clean end.
-func (m machine) markEnd(news simcluster.News) error {
+// markCleanShutdown writes a broker's clean shutdown marker if it stopped cleanly.
+func (m host) markCleanShutdown(news simcluster.News) error {
 	if !news.Clean || m.role != cluster.Broker {
 		return nil
 	}
 	return os.WriteFile(filepath.Join(m.data(), cleanFile), nil, 0o640)
 }
 
-// say writes whole lines in the layout of Kafka's own log4j.properties.
-func (m machine) say(lines []string) error {
+// appendLog appends complete lines to the server log, in the layout of Kafka's default
+// log4j.properties.
+func (m host) appendLog(lines []string) error {
 	if len(lines) == 0 {
 		return nil
 	}

@@ -14,45 +14,46 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// machine is a node's folder.
-type machine struct {
+// host is the directory that represents a node's host.
+type host struct {
 	id   int32
 	role cluster.Role
 	dir  string
 }
 
-func (m machine) properties() string { return filepath.Join(m.dir, "server.properties") }
-func (m machine) data() string       { return filepath.Join(m.dir, "data") }
-func (m machine) log() string        { return filepath.Join(m.dir, "server.log") }
-func (m machine) pid() string        { return filepath.Join(m.dir, "pid") } // exists while the node runs
-func (m machine) life() string       { return filepath.Join(m.dir, "life") }
-func (m machine) enabled() string    { return filepath.Join(m.dir, "enabled") }
+func (m host) properties() string    { return filepath.Join(m.dir, "server.properties") }
+func (m host) data() string          { return filepath.Join(m.dir, "data") }
+func (m host) log() string           { return filepath.Join(m.dir, "server.log") }
+func (m host) pid() string           { return filepath.Join(m.dir, "pid") } // exists while the node runs
+func (m host) keepalivePipe() string { return filepath.Join(m.dir, "life") }
+func (m host) enabled() string       { return filepath.Join(m.dir, "enabled") }
 
-// lay makes the folders. A broker has served for long; a controller is nothing yet.
-func (m machine) lay(clusterID string) error {
+// createDirs creates the host's directories. A broker gets a formatted log directory, and a
+// controller gets none.
+func (m host) createDirs(clusterID string) error {
 	if m.role == cluster.Controller {
-		return errors.Join(os.MkdirAll(m.dir, 0o750), os.WriteFile(m.log(), nil, 0o640), m.makeLife())
+		return errors.Join(os.MkdirAll(m.dir, 0o750), os.WriteFile(m.log(), nil, 0o640), m.createKeepalivePipe())
 	}
-	return errors.Join(os.MkdirAll(m.data(), 0o750), os.WriteFile(m.log(), nil, 0o640), m.makeLife(),
+	return errors.Join(os.MkdirAll(m.data(), 0o750), os.WriteFile(m.log(), nil, 0o640), m.createKeepalivePipe(),
 		os.WriteFile(filepath.Join(m.data(), metaFile), fmt.Appendf(nil, "version=0\nbroker.id=%d\ncluster.id=%s\n", m.id, clusterID), 0o640))
 }
 
-func (m machine) describe(n *config.Node, script string) {
+func (m host) describe(n *config.Node, script string) {
 	id := strconv.Itoa(int(m.id))
-	order := func(verb string, more ...string) []string { return append([]string{"sh", script, verb, id}, more...) }
+	command := func(verb string, more ...string) []string { return append([]string{"sh", script, verb, id}, more...) }
 	n.Access = config.Access{Kind: config.Local}
 	n.Properties, n.Logs = m.properties(), config.Logs{Files: []string{m.log()}}
-	n.Commands = config.Commands{Start: order("start"), Stop: order("stop"), Kill: order("kill"), Running: []string{"test", "-e", m.pid()}}
+	n.Commands = config.Commands{Start: command("start"), Stop: command("stop"), Kill: command("kill"), Running: []string{"test", "-e", m.pid()}}
 	if m.role == cluster.Broker {
 		return
 	}
 	n.LogDirs, n.Settings = []string{m.data()}, []config.Setting{{Key: "log.dirs", Value: m.data()}}
-	n.Commands.Format = order("format", "{cluster_id}", "{metadata_version}")
+	n.Commands.Format = command("format", "{cluster_id}", "{metadata_version}")
 	n.Commands.Enable, n.Commands.Disable = []string{"touch", m.enabled()}, []string{"rm", "-f", m.enabled()}
 }
 
-// original is a broker's file before the migration.
-func (m machine) original(n config.Node, zooKeeper string) []byte {
+// originalProperties returns a broker's properties file from before the migration.
+func (m host) originalProperties(n config.Node, zooKeeper string) []byte {
 	port := n.Port
 	if port == 0 {
 		port = 9092
@@ -73,14 +74,14 @@ const (
 	cleanFile = ".kafka_cleanshutdown"
 )
 
-// formatted says that the folder of a controller is.
-func (m machine) formatted() bool {
+// isFormatted reports whether the log directory contains meta.properties.
+func (m host) isFormatted() bool {
 	_, err := os.Stat(filepath.Join(m.data(), metaFile))
 	return err == nil
 }
 
-// file is the properties file as a process finds it; nil for none.
-func (m machine) file() ([]byte, error) {
+// readProperties returns the properties file, or nil if it does not exist.
+func (m host) readProperties() ([]byte, error) {
 	file, err := os.ReadFile(m.properties())
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -88,8 +89,8 @@ func (m machine) file() ([]byte, error) {
 	return file, err
 }
 
-// folders are those that the file names, and how many of them are formatted.
-func (m machine) folders(file []byte) (dirs []string, formatted int, err error) {
+// logDirs returns the log directories in the file and how many of them are formatted.
+func (m host) logDirs(file []byte) (dirs []string, formatted int, err error) {
 	if file == nil {
 		return nil, 0, nil
 	}

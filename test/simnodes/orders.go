@@ -13,9 +13,9 @@ import (
 	"time"
 )
 
-// tell is the program behind the nodes' commands: it writes one line and ends as
-// the answer says, by a pipe of its own.
-const tell = `orders='%[1]s/orders' answer='%[1]s/answers/'$$
+// commandScript implements the nodes' commands. It writes one request line, reads the reply from
+// its own pipe, and exits with the code in the reply.
+const commandScript = `orders='%[1]s/orders' answer='%[1]s/answers/'$$
 [ -p "$orders" ] && mkfifo "$answer" || exit 5
 echo "$$ $*" >"$orders"
 read -r code text <"$answer"
@@ -24,51 +24,52 @@ rm -f "$answer"
 exit "$code"
 `
 
-// answerLimit is for a command that was killed before it heard its answer.
-const answerLimit = 5 * time.Second
+// replyTimeout ends the wait for a command that was killed before it read its reply.
+const replyTimeout = 5 * time.Second
 
 func (n *Nodes) script() string { return filepath.Join(n.dir, "tell.sh") }
 
 func (n *Nodes) listen() error {
-	orders := filepath.Join(n.dir, "orders")
-	err := errors.Join(os.Mkdir(filepath.Join(n.dir, "answers"), 0o750), syscall.Mkfifo(orders, 0o600),
-		os.WriteFile(n.script(), fmt.Appendf(nil, tell, n.dir), 0o640), os.Symlink("/bin/sh", n.java()))
+	pipe := filepath.Join(n.dir, "orders")
+	err := errors.Join(os.Mkdir(filepath.Join(n.dir, "answers"), 0o750), syscall.Mkfifo(pipe, 0o600),
+		os.WriteFile(n.script(), fmt.Appendf(nil, commandScript, n.dir), 0o640), os.Symlink("/bin/sh", n.java()))
 	if err != nil {
 		return err
 	}
-	// Open for both, so that it neither waits for a command nor ends with one.
-	n.orders, err = os.OpenFile(orders, os.O_RDWR, 0)
+	// O_RDWR keeps the open from blocking until a command writes, and prevents EOF when a command
+	// exits.
+	n.requests, err = os.OpenFile(pipe, os.O_RDWR, 0)
 	return err
 }
 
-// obey does what commands ask for until the pipe is closed.
-func (n *Nodes) obey(ctx context.Context) {
-	lines := bufio.NewScanner(n.orders)
+// serveCommands runs the requested commands until the pipe is closed.
+func (n *Nodes) serveCommands(ctx context.Context) {
+	lines := bufio.NewScanner(n.requests)
 	for lines.Scan() {
 		words := strings.Fields(lines.Text())
 		if len(words) == 0 {
 			continue
 		}
-		n.ended.Go(func() {
-			answer := "0"
-			if err := n.do(words[1:]); err != nil {
-				answer = "1 " + strings.ReplaceAll(err.Error(), "\n", "; ")
+		n.wg.Go(func() {
+			reply := "0"
+			if err := n.runCommand(words[1:]); err != nil {
+				reply = "1 " + strings.ReplaceAll(err.Error(), "\n", "; ")
 			}
-			n.answer(ctx, filepath.Join(n.dir, "answers", words[0]), answer)
+			n.sendReply(ctx, filepath.Join(n.dir, "answers", words[0]), reply)
 		})
 	}
 }
 
-// answer waits for the command to listen.
-func (n *Nodes) answer(ctx context.Context, pipe, text string) {
-	ctx, cancel := context.WithTimeout(ctx, answerLimit)
+// sendReply waits for the command to open its pipe and then writes the reply.
+func (n *Nodes) sendReply(ctx context.Context, pipe, text string) {
+	ctx, cancel := context.WithTimeout(ctx, replyTimeout)
 	defer cancel()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
 	for {
 		to, err := os.OpenFile(pipe, os.O_WRONLY|syscall.O_NONBLOCK, 0)
 		if err == nil {
-			_, _ = fmt.Fprintln(to, text) // a command that is gone needs none
+			_, _ = fmt.Fprintln(to, text) // a command that has exited needs no reply
 			_ = to.Close()
 			return
 		}
@@ -80,8 +81,8 @@ func (n *Nodes) answer(ctx context.Context, pipe, text string) {
 	}
 }
 
-// do is what a node's own program would do: verb, node, arguments.
-func (n *Nodes) do(words []string) error {
+// runCommand simulates a node command. words contains the verb, the node ID and the arguments.
+func (n *Nodes) runCommand(words []string) error {
 	if len(words) < 2 {
 		return fmt.Errorf("%q is no command", words)
 	}
@@ -102,33 +103,33 @@ func (n *Nodes) do(words []string) error {
 	default:
 		return fmt.Errorf("%q is no command", words)
 	}
-	n.look()
+	n.syncDisk()
 	return err
 }
 
-// start is a process that reads its file, and its folders as that names them.
-func (n *Nodes) start(m machine) error {
-	file, err := m.file()
+// start simulates a process that reads its properties file and the log directories listed there.
+func (n *Nodes) start(m host) error {
+	file, err := m.readProperties()
 	if err != nil {
 		return err
 	}
-	dirs, formatted, err := m.folders(file)
+	dirs, formatted, err := m.logDirs(file)
 	if err != nil {
 		return err
 	}
 	for _, dir := range dirs {
-		_ = os.Remove(filepath.Join(dir, cleanFile)) // most have none
+		_ = os.Remove(filepath.Join(dir, cleanFile)) // the marker usually does not exist
 	}
 	return n.c.Start(m.id, file, len(dirs) > 0 && formatted == len(dirs))
 }
 
-// format is `kafka-storage format`.
-func (n *Nodes) format(m machine, clusterID, release string) error {
-	file, err := m.file()
+// format simulates `kafka-storage format`.
+func (n *Nodes) format(m host, clusterID, release string) error {
+	file, err := m.readProperties()
 	if err != nil {
 		return err
 	}
-	dirs, formatted, err := m.folders(file)
+	dirs, formatted, err := m.logDirs(file)
 	switch {
 	case err != nil:
 		return err
@@ -137,14 +138,14 @@ func (n *Nodes) format(m machine, clusterID, release string) error {
 	case formatted > 0:
 		return fmt.Errorf("log directory %s is already formatted", dirs[0])
 	}
-	n.mu.Lock() // who looks in between would find a formatted node whose folders are gone
+	n.mu.Lock() // otherwise syncDisk could see a formatted node without log directories
 	defer n.mu.Unlock()
-	folder, err := n.c.Format(m.id, clusterID, release)
+	directoryID, err := n.c.Format(m.id, clusterID, release)
 	if err != nil {
 		return err
 	}
 	for _, dir := range dirs {
-		meta := fmt.Appendf(nil, "version=1\nnode.id=%d\ncluster.id=%s\ndirectory.id=%s\n", m.id, clusterID, folder)
+		meta := fmt.Appendf(nil, "version=1\nnode.id=%d\ncluster.id=%s\ndirectory.id=%s\n", m.id, clusterID, directoryID)
 		if err := errors.Join(os.MkdirAll(dir, 0o750), os.WriteFile(filepath.Join(dir, metaFile), meta, 0o640)); err != nil {
 			return err
 		}

@@ -11,32 +11,31 @@ import (
 	"migrator/internal/remote"
 )
 
-// A node that runs has a process that looks like Kafka's, so that a reader finds
-// it as it does on a host and need not run a command in each round. It is a shell
-// under the name java that waits for the end of a pipe, which we hold open: when
-// we close it or die, it ends.
-const begin = `java=$1; shift
+// launchScript gives each running node a process that looks like Kafka, so that the observer finds
+// it as on a real host and does not need to run a command in every poll. The process is a shell
+// named java that waits for EOF on a pipe. It exits when the test closes the pipe or dies.
+const launchScript = `java=$1; shift
 for file; do
 	"$java" -c 'read -r end <"${1%/*}/life"' kafka.Kafka "$file" </dev/null >/dev/null 2>&1 &
 done`
 
-const beginLimit = 30 * time.Second
+const launchTimeout = 30 * time.Second
 
-// begin starts the processes of nodes at once.
-func (n *Nodes) begin(nodes []machine) error {
+// startProcesses starts the nodes' processes with one command.
+func (n *Nodes) startProcesses(nodes []host) error {
 	if len(nodes) == 0 {
 		return nil
 	}
-	argv := []string{"sh", "-c", begin, "begin", n.java()}
+	argv := []string{"sh", "-c", launchScript, "begin", n.java()}
 	for _, m := range nodes {
-		life, err := os.OpenFile(m.life(), os.O_RDWR, 0)
+		pipe, err := os.OpenFile(m.keepalivePipe(), os.O_RDWR, 0)
 		if err != nil {
 			return err
 		}
-		n.lives[m.id] = life
+		n.keepalives[m.id] = pipe
 		argv = append(argv, m.properties())
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), beginLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), launchTimeout)
 	defer cancel()
 	if res, err := remote.NewLocal().Run(ctx, argv); err != nil || res.Exit != 0 {
 		return fmt.Errorf("begin %d processes: %v, exit %d: %s", len(nodes), err, res.Exit, res.Stderr)
@@ -49,11 +48,11 @@ func (n *Nodes) begin(nodes []machine) error {
 	return nil
 }
 
-// over ends the process of a node.
-func (n *Nodes) over(m machine) error {
-	err := errors.Join(os.Remove(m.pid()), n.lives[m.id].Close())
-	delete(n.lives, m.id)
+// stopProcess stops a node's process.
+func (n *Nodes) stopProcess(m host) error {
+	err := errors.Join(os.Remove(m.pid()), n.keepalives[m.id].Close())
+	delete(n.keepalives, m.id)
 	return err
 }
 
-func (m machine) makeLife() error { return syscall.Mkfifo(m.life(), 0o600) }
+func (m host) createKeepalivePipe() error { return syscall.Mkfifo(m.keepalivePipe(), 0o600) }

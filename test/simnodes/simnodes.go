@@ -1,7 +1,6 @@
-// Package simnodes gives each node of a simulated cluster a machine: a folder
-// with a properties file, log folders and Kafka's log, and commands that start,
-// stop, format and kill it. What observes and executes for real finds there what
-// it finds on a host. The processes of the nodes alone are simulated.
+// Package simnodes gives each node of a simulated cluster a host: a directory with a properties
+// file, log directories and a server log, and commands that start, stop, format and kill the node.
+// The real observer and executor use it like a real host. Only the nodes' processes are simulated.
 package simnodes
 
 import (
@@ -18,31 +17,31 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// lookEvery is how late a node's log and its end show on the disk.
-const lookEvery = 20 * time.Millisecond
+// syncInterval is the longest delay before a node's log lines and exit appear on disk.
+const syncInterval = 20 * time.Millisecond
 
-// Nodes are the machines of one cluster.
+// Nodes manages the hosts of one cluster.
 type Nodes struct {
-	c      *simcluster.Cluster
-	dir    string
-	nodes  map[int32]machine
-	orders *os.File // commands write to it what they want
-	end    context.CancelFunc
-	ended  sync.WaitGroup
+	c        *simcluster.Cluster
+	dir      string
+	nodes    map[int32]host
+	requests *os.File // pipe to which commands write their requests
+	cancel   context.CancelFunc
+	wg       sync.WaitGroup
 
-	mu    sync.Mutex         // held while the disk is brought up to the cluster
-	heard map[int32]int      // entries of each node's log that are on the disk
-	lives map[int32]*os.File // of nodes that run; closing one ends its process
-	err   error              // the first that kept the disk from showing the cluster
+	mu         sync.Mutex         // held while the disk is synced with the cluster
+	synced     map[int32]int      // number of each node's log entries that are on disk
+	keepalives map[int32]*os.File // pipes of running nodes; closing one stops the process
+	err        error              // first error from syncing the disk
 }
 
-// Make lays out a folder for each node below dir and listens for their commands.
+// Make creates a directory for each node under dir and listens for the nodes' commands.
 func Make(c *simcluster.Cluster, dir string) (*Nodes, error) {
-	n := &Nodes{c: c, dir: dir, nodes: map[int32]machine{}, heard: map[int32]int{}, lives: map[int32]*os.File{}}
+	n := &Nodes{c: c, dir: dir, nodes: map[int32]host{}, synced: map[int32]int{}, keepalives: map[int32]*os.File{}}
 	m := c.Migration()
 	for _, cfg := range m.Nodes {
-		n.nodes[cfg.ID] = machine{id: cfg.ID, role: cfg.Role, dir: filepath.Join(dir, fmt.Sprintf("%s-%d", cfg.Role, cfg.ID))}
-		if err := n.nodes[cfg.ID].lay(c.ClusterID()); err != nil {
+		n.nodes[cfg.ID] = host{id: cfg.ID, role: cfg.Role, dir: filepath.Join(dir, fmt.Sprintf("%s-%d", cfg.Role, cfg.ID))}
+		if err := n.nodes[cfg.ID].createDirs(c.ClusterID()); err != nil {
 			return nil, fmt.Errorf("lay out node %d: %w", cfg.ID, err)
 		}
 	}
@@ -52,39 +51,39 @@ func Make(c *simcluster.Cluster, dir string) (*Nodes, error) {
 	if err := n.listen(); err != nil {
 		return nil, fmt.Errorf("listen for commands: %w", err)
 	}
-	if n.look(); n.err != nil {
+	if n.syncDisk(); n.err != nil {
 		return nil, n.err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	n.end = cancel
-	n.ended.Go(func() { n.obey(ctx) })
-	n.ended.Go(func() { n.write(ctx) })
+	n.cancel = cancel
+	n.wg.Go(func() { n.serveCommands(ctx) })
+	n.wg.Go(func() { n.syncLoop(ctx) })
 	return n, nil
 }
 
-// Describe fills in what migrations.yaml says of the nodes: properties, log
-// folders, logs, commands and access. The brokers' files are made for the
-// ZooKeeper and the hosts that m names, so it comes last and before the service.
+// Describe fills in the nodes' properties, log directories, server logs, commands and access. It
+// generates the brokers' files from the ZooKeeper address and hosts in m, so call it after those
+// are set and before the service starts.
 func (n *Nodes) Describe(m *config.Migration) error {
 	for i := range m.Nodes {
-		at, ok := n.nodes[m.Nodes[i].ID]
+		h, ok := n.nodes[m.Nodes[i].ID]
 		if !ok {
 			return fmt.Errorf("no node %d", m.Nodes[i].ID)
 		}
-		at.describe(&m.Nodes[i], n.script())
+		h.describe(&m.Nodes[i], n.script())
 	}
 	return n.install(*m)
 }
 
 func (n *Nodes) java() string { return filepath.Join(n.dir, "java") }
 
-// install gives every broker its file from before the migration.
+// install writes every broker's original properties file.
 func (n *Nodes) install(m config.Migration) error {
 	for _, cfg := range m.Nodes {
 		if cfg.Role != cluster.Broker {
 			continue
 		}
-		file := n.nodes[cfg.ID].original(cfg, m.ZooKeeper.Connect)
+		file := n.nodes[cfg.ID].originalProperties(cfg, m.ZooKeeper.Connect)
 		err := os.WriteFile(n.nodes[cfg.ID].properties(), file, 0o640)
 		if err = errors.Join(err, n.c.Install(cfg.ID, file)); err != nil {
 			return fmt.Errorf("the file of broker %d: %w", cfg.ID, err)
@@ -93,14 +92,14 @@ func (n *Nodes) install(m config.Migration) error {
 	return nil
 }
 
-// Close ends the listening and all processes; the folders stay. The error is what kept the disk
-// from showing the cluster.
+// Close stops the listener and all processes, but keeps the directories. The result includes the
+// first error from syncing the disk.
 func (n *Nodes) Close() error {
-	n.end()
-	err := n.orders.Close()
-	n.ended.Wait()
-	for _, life := range n.lives {
-		err = errors.Join(err, life.Close())
+	n.cancel()
+	err := n.requests.Close()
+	n.wg.Wait()
+	for _, pipe := range n.keepalives {
+		err = errors.Join(err, pipe.Close())
 	}
 	return errors.Join(n.err, err)
 }

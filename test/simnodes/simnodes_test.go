@@ -19,9 +19,9 @@ import (
 	"migrator/internal/zkread/zkfake"
 )
 
-// bed is a cluster with machines, and the service's own hands and eyes on them.
-// Its ZooKeeper is empty, and its brokers' address hangs up on everybody.
-type bed struct {
+// testbed is a simulated cluster with hosts and the real executor and observer. Its ZooKeeper is
+// empty, and its bootstrap address closes every connection.
+type testbed struct {
 	c        *simcluster.Cluster
 	m        config.Migration
 	nodes    *Nodes
@@ -30,9 +30,9 @@ type bed struct {
 	blobs    *simcluster.Store
 }
 
-func lie(t *testing.T) *bed {
+func newTestbed(t *testing.T) *testbed {
 	t.Helper()
-	b := &bed{c: simcluster.New(simcluster.Options{Seed: 1, Speed: 20}), blobs: simcluster.NewStore()}
+	b := &testbed{c: simcluster.New(simcluster.Options{Seed: 1, Speed: 20}), blobs: simcluster.NewStore()}
 	b.m = b.c.Migration()
 	zk, err := zkfake.Start()
 	if err != nil {
@@ -40,11 +40,11 @@ func lie(t *testing.T) *bed {
 	}
 	t.Cleanup(zk.Close)
 	b.m.ZooKeeper.Connect = zk.Addr()
-	b.m.Kafka.Bootstrap = []string{nobody(t)}
+	b.m.Kafka.Bootstrap = []string{listenAndDrop(t)}
 	for i, n := range b.m.Nodes {
 		b.m.Nodes[i].Host = "127.0.0.1"
 		if n.Role == cluster.Controller {
-			_, port, _ := net.SplitHostPort(nobody(t))
+			_, port, _ := net.SplitHostPort(listenAndDrop(t))
 			b.m.Nodes[i].Port, _ = net.LookupPort("tcp", port)
 		}
 	}
@@ -70,8 +70,8 @@ func lie(t *testing.T) *bed {
 	return b
 }
 
-// nobody listens at an address and hangs up.
-func nobody(t *testing.T) string {
+// listenAndDrop returns a local address that accepts connections and closes them immediately.
+func listenAndDrop(t *testing.T) string {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -89,7 +89,7 @@ func nobody(t *testing.T) string {
 	return l.Addr().String()
 }
 
-func (b *bed) do(t *testing.T, id int32, step plan.StepKind, a plan.Action) execute.Result {
+func (b *testbed) do(t *testing.T, id int32, step plan.StepKind, a plan.Action) execute.Result {
 	t.Helper()
 	a.Node = &id
 	res, err := b.executor.Do(t.Context(), execute.Task{Step: plan.Step{Kind: step}, Action: a, ClusterID: b.c.ClusterID(), Try: 1, Permit: permit.Grant(time.Minute, nil)})
@@ -99,19 +99,19 @@ func (b *bed) do(t *testing.T, id int32, step plan.StepKind, a plan.Action) exec
 	return res
 }
 
-// write puts a content in place of what the disk holds.
-func (b *bed) write(t *testing.T, id int32, step plan.StepKind, file []byte) {
+// write replaces a node's properties file.
+func (b *testbed) write(t *testing.T, id int32, step plan.StepKind, file []byte) {
 	t.Helper()
 	sha, err := b.blobs.Put(file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	n, _ := b.m.Node(id)
-	was, _ := b.look(t).Files[id].Get()
+	was, _ := b.poll(t).Files[id].Get()
 	b.do(t, id, step, plan.Action{Kind: plan.Write, Path: n.Properties, Before: was.SHA256, After: sha})
 }
 
-func (b *bed) look(t *testing.T) facts.Snapshot {
+func (b *testbed) poll(t *testing.T) facts.Snapshot {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
@@ -119,11 +119,11 @@ func (b *bed) look(t *testing.T) facts.Snapshot {
 	return b.observer.Round(ctx, observe.Want{Files: true, Meta: true, Lines: append(brokers, controllers...)})
 }
 
-// until waits for what a node's log says.
-func (b *bed) until(t *testing.T, id int32, good func(facts.Lines) bool) facts.Snapshot {
+// waitForLog polls until a node's server log satisfies good.
+func (b *testbed) waitForLog(t *testing.T, id int32, good func(facts.Lines) bool) facts.Snapshot {
 	t.Helper()
 	for limit := time.Now().Add(30 * time.Second); ; {
-		s := b.look(t)
+		s := b.poll(t)
 		lines, ok := s.Lines[id].Get()
 		if ok && good(lines) {
 			return s
@@ -134,8 +134,8 @@ func (b *bed) until(t *testing.T, id int32, good func(facts.Lines) bool) facts.S
 	}
 }
 
-// agrees compares what the disk says of the nodes with the cluster.
-func (b *bed) agrees(t *testing.T, s facts.Snapshot) {
+// checkSnapshot compares the node state observed on disk with the simulated cluster.
+func (b *testbed) checkSnapshot(t *testing.T, s facts.Snapshot) {
 	t.Helper()
 	end := b.c.End()
 	for _, n := range b.m.Nodes {
@@ -150,11 +150,11 @@ func (b *bed) agrees(t *testing.T, s facts.Snapshot) {
 	}
 }
 
-func started(l facts.Lines) bool { return l.Started }
+func hasStarted(l facts.Lines) bool { return l.Started }
 
-func TestABrokerStartsInTheModeOfTheFileThatWasWritten(t *testing.T) {
-	b := lie(t)
-	b.agrees(t, b.look(t))
+func TestBroker_StartsInTheModeOfItsFile(t *testing.T) {
+	b := newTestbed(t)
+	b.checkSnapshot(t, b.poll(t))
 	n, _ := b.m.Node(1)
 	if _, err := b.observer.MarkLogs(t.Context(), []int32{1}); err != nil {
 		t.Fatal(err)
@@ -162,19 +162,19 @@ func TestABrokerStartsInTheModeOfTheFileThatWasWritten(t *testing.T) {
 	if res := b.do(t, 1, plan.Roll, plan.Action{Kind: plan.Stop, Argv: n.Commands.Stop}); res.Unclean {
 		t.Errorf("the stop was not clean: %s", res.Detail)
 	}
-	s := b.until(t, 1, func(l facts.Lines) bool { return l.ShutDown })
-	b.agrees(t, s)
+	s := b.waitForLog(t, 1, func(l facts.Lines) bool { return l.ShutDown })
+	b.checkSnapshot(t, s)
 	was, _ := s.Files[1].Get()
 	b.write(t, 1, plan.Roll, append(slices.Clone(was.Content), "zookeeper.metadata.migration.enable=true\n"...))
 	if p, err := remote.NewLocal().Find(t.Context(), n.Properties); err == nil {
 		t.Errorf("it was stopped, and process %s is there", p.PID)
 	}
 	b.do(t, 1, plan.Roll, plan.Action{Kind: plan.Start, Argv: n.Commands.Start})
-	s = b.until(t, 1, started)
+	s = b.waitForLog(t, 1, hasStarted)
 	if _, err := remote.NewLocal().Find(t.Context(), n.Properties); err != nil {
 		t.Errorf("it runs, and no process is found: %v", err)
 	}
-	b.agrees(t, s)
+	b.checkSnapshot(t, s)
 	if got := b.c.End().Modes[1]; got != cluster.ZKMigrating {
 		t.Errorf("it runs in mode %q", got)
 	}
@@ -184,7 +184,7 @@ func TestABrokerStartsInTheModeOfTheFileThatWasWritten(t *testing.T) {
 }
 
 // provision writes the files of all controllers, formats and starts them.
-func (b *bed) provision(t *testing.T) (controllers []config.Node) {
+func (b *testbed) provision(t *testing.T) (controllers []config.Node) {
 	t.Helper()
 	for _, n := range b.m.Nodes {
 		if n.Role != cluster.Controller {
@@ -199,34 +199,34 @@ func (b *bed) provision(t *testing.T) (controllers []config.Node) {
 		b.do(t, n.ID, plan.Provision, plan.Action{Kind: plan.Start, Argv: n.Commands.Start})
 	}
 	for _, n := range controllers {
-		b.until(t, n.ID, started)
+		b.waitForLog(t, n.ID, hasStarted)
 	}
-	b.until(t, controllers[0].ID, func(l facts.Lines) bool { return l.Started && l.State == cluster.StatePreMigration })
+	b.waitForLog(t, controllers[0].ID, func(l facts.Lines) bool { return l.Started && l.State == cluster.StatePreMigration })
 	return controllers
 }
 
-func TestAControllerNeedsAFileAndAFormattedFolder(t *testing.T) {
-	b := lie(t)
+func TestController_NeedsAFileAndAFormattedDirectory(t *testing.T) {
+	b := newTestbed(t)
 	_, ids := b.c.NodeIDs()
 	first, _ := b.m.Node(ids[0])
 	if _, err := b.observer.MarkLogs(t.Context(), ids); err != nil {
 		t.Fatal(err)
 	}
-	// It is there for a moment only, which the executor may miss.
+	// The process exits almost immediately, so the executor could miss it.
 	if res, err := remote.NewLocal().Run(t.Context(), first.Commands.Start); err != nil || res.Exit != 0 {
 		t.Fatalf("exit %d, %v", res.Exit, err)
 	}
-	b.until(t, first.ID, func(l facts.Lines) bool { return len(l.Fatal) > 0 })
+	b.waitForLog(t, first.ID, func(l facts.Lines) bool { return len(l.Fatal) > 0 })
 	b.provision(t)
-	s := b.look(t)
-	b.agrees(t, s)
+	s := b.poll(t)
+	b.checkSnapshot(t, s)
 	if metas, _ := s.Meta[first.ID].Get(); len(metas) != 1 || metas[0].Version != 1 || metas[0].DirectoryID == "" {
 		t.Errorf("its folders: %+v", metas)
 	}
 }
 
-func TestTheQuorumGoesWithItsFolders(t *testing.T) {
-	b := lie(t)
+func TestQuorum_ResetsWhenDirectoriesAreArchived(t *testing.T) {
+	b := newTestbed(t)
 	_, ids := b.c.NodeIDs()
 	if _, err := b.observer.MarkLogs(t.Context(), ids); err != nil {
 		t.Fatal(err)
@@ -236,10 +236,10 @@ func TestTheQuorumGoesWithItsFolders(t *testing.T) {
 		b.do(t, n.ID, plan.StopControllers, plan.Action{Kind: plan.Disable, Argv: n.Commands.Disable})
 		b.do(t, n.ID, plan.StopControllers, plan.Action{Kind: plan.Archive, Path: n.LogDirs[0], Argv: []string{"mv", "-T", "--", n.LogDirs[0], n.LogDirs[0] + ".aside"}})
 	}
-	for limit := time.Now().Add(30 * time.Second); b.c.End().State != ""; time.Sleep(lookEvery) {
+	for limit := time.Now().Add(30 * time.Second); b.c.End().State != ""; time.Sleep(syncInterval) {
 		if time.Now().After(limit) {
 			t.Fatalf("the cluster is still in state %s", b.c.End().State)
 		}
 	}
-	b.provision(t) // in new folders
+	b.provision(t) // in new log directories
 }

@@ -16,17 +16,17 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-var thousand = size{Brokers: 1000, Topics: 2000, Partitions: 100}
+var thousandBrokers = size{Brokers: 1000, Topics: 2000, Partitions: 100}
 
-// spent is what this process has used so far.
-type spent struct {
+// usage is the cumulative resource usage of this process.
+type usage struct {
 	at        time.Time
-	processor time.Duration
-	read      int64  // bytes, of sockets above all
+	cpu       time.Duration
+	read      int64  // bytes, mostly from sockets
 	allocated uint64 // bytes
 }
 
-func spentNow(t testing.TB) spent {
+func currentUsage(t testing.TB) usage {
 	t.Helper()
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
@@ -34,15 +34,15 @@ func spentNow(t testing.TB) spent {
 	}
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
-	out := spent{at: time.Now(), processor: time.Duration(u.Utime.Nano() + u.Stime.Nano()), allocated: m.TotalAlloc}
+	out := usage{at: time.Now(), cpu: time.Duration(u.Utime.Nano() + u.Stime.Nano()), allocated: m.TotalAlloc}
 	if data, err := os.ReadFile("/proc/self/io"); err == nil {
 		fmt.Fscanf(bytes.NewReader(data), "rchar: %d", &out.read)
 	}
 	return out
 }
 
-// peak is the largest resident size since it was reset, in MiB.
-func peak(t testing.TB) float64 {
+// peakRSS returns the peak resident set size since the last reset, in MiB.
+func peakRSS(t testing.TB) float64 {
 	t.Helper()
 	data, err := os.ReadFile("/proc/self/status")
 	if err != nil {
@@ -56,33 +56,33 @@ func peak(t testing.TB) float64 {
 
 func resetPeak() {
 	debug.FreeOSMemory()
-	_ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) // without it the peak is that of the whole run
+	_ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) // if this fails, the peak covers the entire run
 }
 
-func report(b *testing.B, name string, n int, since, now spent) {
+func report(b *testing.B, name string, n int, since, now usage) {
 	b.Helper()
 	each := float64(n)
 	b.ReportMetric(now.at.Sub(since.at).Seconds()/each, name+"-s")
-	b.ReportMetric((now.processor-since.processor).Seconds()/each, name+"-cpu-s")
+	b.ReportMetric((now.cpu-since.cpu).Seconds()/each, name+"-cpu-s")
 	b.ReportMetric(float64(now.read-since.read)/each/(1<<20), name+"-wire-MiB")
 	b.ReportMetric(float64(now.allocated-since.allocated)/each/(1<<20), name+"-alloc-MiB")
 }
 
-// BenchmarkRound is what the service does again and again at rest in dual-write.
+// BenchmarkRound measures one poll of an idle service in dual-write.
 func BenchmarkRound(b *testing.B) {
-	m := inChild(b, thousand)
-	o := observer(b, m)
+	m := startChild(b, thousandBrokers)
+	o := newObserver(b, m)
 	want := observe.Want{MinISR: true, Quorum: true, Log: true, WayBack: true, Rest: true, Machines: []int32{}}
 	resetPeak()
-	since := spentNow(b)
+	since := currentUsage(b)
 	for s := o.Round(b.Context(), want); !s.MinISR.Known() || !s.Log.Known() || !s.Metadata.Known(); s = o.Round(b.Context(), want) {
 		if time.Since(since.at) > time.Minute {
 			b.Fatalf("not everything is known: %s; %s; %s", s.MinISR.Cause(), s.Log.Cause(), s.Metadata.Cause())
 		}
 	}
-	first := spentNow(b)
+	first := currentUsage(b)
 	b.ResetTimer()
-	late := 0 // rounds without a fact, on a machine that is busy with other work
+	late := 0 // polls that missed a fact because the host was busy
 	for range b.N {
 		s := o.Round(b.Context(), want)
 		causes := []string{s.Log.Cause(), s.Metadata.Cause(), s.Registered.Cause()}
@@ -96,22 +96,22 @@ func BenchmarkRound(b *testing.B) {
 	}
 	b.ReportMetric(float64(late), "late-rounds")
 	report(b, "first", 1, since, first)
-	report(b, "round", b.N, first, spentNow(b))
-	b.ReportMetric(peak(b), "peak-MiB")
+	report(b, "round", b.N, first, currentUsage(b))
+	b.ReportMetric(peakRSS(b), "peak-MiB")
 }
 
-// BenchmarkParity reads every topic of ZooKeeper and compares it with the log,
-// between the rounds that the service makes meanwhile.
+// BenchmarkParity reads every topic from ZooKeeper and compares it with the metadata log while
+// regular polls continue.
 func BenchmarkParity(b *testing.B) {
-	m := inChild(b, thousand)
+	m := startChild(b, thousandBrokers)
 	var o *observe.Observer
 	want := observe.Want{Quorum: true, Log: true, Machines: []int32{}}
-	ready := func() spent { // no scan has begun yet
-		o = observer(b, m)
+	ready := func() usage { // no scan has begun yet
+		o = newObserver(b, m)
 		for s := o.Round(b.Context(), want); !s.Log.Known(); s = o.Round(b.Context(), want) {
 		}
 		resetPeak()
-		return spentNow(b)
+		return currentUsage(b)
 	}
 	for range b.N {
 		begun := ready()
@@ -128,8 +128,8 @@ func BenchmarkParity(b *testing.B) {
 		if len(audit.Differences) > 0 || !audit.Agree {
 			b.Fatalf("%+v", audit)
 		}
-		report(b, "audit", 1, begun, spentNow(b))
+		report(b, "audit", 1, begun, currentUsage(b))
 		b.Log(audit.Counted())
 	}
-	b.ReportMetric(peak(b), "peak-MiB")
+	b.ReportMetric(peakRSS(b), "peak-MiB")
 }

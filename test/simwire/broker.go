@@ -13,58 +13,58 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// brokers answer for all brokers of a cluster.
+// brokers handles the requests to all brokers of a cluster.
 type brokers struct {
-	c  *simcluster.Cluster
-	at func(id int32) (host string, port int)
+	c       *simcluster.Cluster
+	address func(id int32) (host string, port int)
 
-	mu   sync.Mutex
-	told brokerView
-	logs logs
+	mu    sync.Mutex
+	cache metadataCache
+	logs  logs
 }
 
-// brokerView is the answer about all topics, which is large and asked for in each
-// round; it holds until a topic or a broker changes.
-type brokerView struct {
-	version int16
-	changes int
-	live    string
-	answer  body
+// metadataCache caches the Metadata response for all topics, which is large and requested in every
+// poll. It is valid until a topic or a broker changes.
+type metadataCache struct {
+	version  int16
+	changes  int
+	live     string
+	response body
 }
 
-func (b *brokers) answer(id int32, req kmsg.Request) body {
+func (b *brokers) handle(id int32, req kmsg.Request) body {
 	switch req := req.(type) {
 	case *kmsg.ApiVersionsRequest:
 		api, _ := b.c.API(id).Get()
-		return versionsOf(req, api, brokerServes(api.DescribeQuorum))
+		return apiVersionsResponse(req, api, brokerAPIs(api.DescribeQuorum))
 	case *kmsg.MetadataRequest:
 		return b.metadata(req)
 	case *kmsg.DescribeConfigsRequest:
-		return b.configs(req)
+		return b.describeConfigs(req)
 	case *kmsg.ListPartitionReassignmentsRequest:
-		return b.reassignments(id, req)
+		return b.listReassignments(id, req)
 	case *kmsg.DescribeLogDirsRequest:
-		return b.folders(id, req)
+		return b.describeLogDirs(id, req)
 	}
-	if answer := b.change(req); answer != nil {
-		return answer
+	if handle := b.handleAdmin(req); handle != nil {
+		return handle
 	}
-	return b.records(id, req)
+	return b.handleRecords(id, req)
 }
 
 func (b *brokers) metadata(req *kmsg.MetadataRequest) body {
 	if req.Topics != nil {
-		return encoded(b.describe(req, b.c.Serving()))
+		return encodeResponse(b.describe(req, b.c.Serving()))
 	}
 	live := b.c.Serving()
-	now := brokerView{version: req.Version, changes: b.c.Topics().Changes, live: names(live)}
+	now := metadataCache{version: req.Version, changes: b.c.Topics().Changes, live: joinIDs(live)}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if old := b.told; old.version != now.version || old.changes != now.changes || old.live != now.live {
-		now.answer = encoded(b.describe(req, live))
-		b.told = now
+	if old := b.cache; old.version != now.version || old.changes != now.changes || old.live != now.live {
+		now.response = encodeResponse(b.describe(req, live))
+		b.cache = now
 	}
-	return b.told.answer
+	return b.cache.response
 }
 
 func (b *brokers) describe(req *kmsg.MetadataRequest, live []int32) *kmsg.MetadataResponse {
@@ -73,11 +73,11 @@ func (b *brokers) describe(req *kmsg.MetadataRequest, live []int32) *kmsg.Metada
 	resp.ClusterID, resp.ControllerID = &tree.ClusterID, -1
 	for _, id := range live {
 		broker := kmsg.NewMetadataResponseBroker()
-		host, port := b.at(id)
+		host, port := b.address(id)
 		broker.NodeID, broker.Host, broker.Port = id, host, int32(port)
 		resp.Brokers = append(resp.Brokers, broker)
 	}
-	if len(live) > 0 { // under a quorum it is any of them
+	if len(live) > 0 { // with a KRaft controller, Kafka reports a random broker
 		resp.ControllerID = live[rand.IntN(len(live))]
 	}
 	if id := b.c.Controller(); id != 0 {
@@ -87,8 +87,8 @@ func (b *brokers) describe(req *kmsg.MetadataRequest, live []int32) *kmsg.Metada
 	case req.Topics == nil:
 		resp.Topics = allTopics(topics)
 	default:
-		for _, asked := range req.Topics {
-			resp.Topics = append(resp.Topics, oneTopic(topics, asked))
+		for _, requested := range req.Topics {
+			resp.Topics = append(resp.Topics, oneTopic(topics, requested))
 		}
 	}
 	return resp
@@ -96,10 +96,10 @@ func (b *brokers) describe(req *kmsg.MetadataRequest, live []int32) *kmsg.Metada
 
 func allTopics(known simcluster.Topics) []kmsg.MetadataResponseTopic {
 	var out []kmsg.MetadataResponseTopic
-	for i, p := range known.Partitions { // in order of topic
+	for i, p := range known.Partitions { // sorted by topic
 		if i == 0 || known.Partitions[i-1].Topic != p.Topic {
 			topic := kmsg.NewMetadataResponseTopic()
-			topic.Topic, topic.TopicID = &known.Partitions[i].Topic, idOf(known.Topics[p.Topic].ID)
+			topic.Topic, topic.TopicID = &known.Partitions[i].Topic, parseUUID(known.Topics[p.Topic].ID)
 			out = append(out, topic)
 		}
 		topic := &out[len(out)-1]
@@ -108,11 +108,11 @@ func allTopics(known simcluster.Topics) []kmsg.MetadataResponseTopic {
 	return out
 }
 
-func oneTopic(known simcluster.Topics, asked kmsg.MetadataRequestTopic) kmsg.MetadataResponseTopic {
+func oneTopic(known simcluster.Topics, requested kmsg.MetadataRequestTopic) kmsg.MetadataResponseTopic {
 	topic := kmsg.NewMetadataResponseTopic()
-	topic.Topic, topic.TopicID = asked.Topic, asked.TopicID
-	if asked.Topic == nil {
-		if name, ok := nameOf(known, asked.TopicID); ok {
+	topic.Topic, topic.TopicID = requested.Topic, requested.TopicID
+	if requested.Topic == nil {
+		if name, ok := findTopicName(known, requested.TopicID); ok {
 			topic.Topic = &name
 		}
 	}
@@ -125,7 +125,7 @@ func oneTopic(known simcluster.Topics, asked kmsg.MetadataRequestTopic) kmsg.Met
 		topic.ErrorCode = kerr.UnknownTopicOrPartition.Code
 		return topic
 	}
-	topic.TopicID = idOf(t.ID)
+	topic.TopicID = parseUUID(t.ID)
 	for i := range int32(len(t.Partitions)) {
 		p := t.Partitions[i]
 		topic.Partitions = append(topic.Partitions, partition(i, p.HasLeader, p.Leader, p.LeaderEpoch, p.Replicas, p.ISR))
@@ -133,26 +133,26 @@ func oneTopic(known simcluster.Topics, asked kmsg.MetadataRequestTopic) kmsg.Met
 	return topic
 }
 
-func partition(number int32, led bool, leader, epoch int32, replicas, isr []int32) kmsg.MetadataResponseTopicPartition {
+func partition(number int32, hasLeader bool, leader, epoch int32, replicas, isr []int32) kmsg.MetadataResponseTopicPartition {
 	p := kmsg.NewMetadataResponseTopicPartition()
 	p.Partition, p.Leader, p.LeaderEpoch, p.Replicas, p.ISR = number, leader, epoch, replicas, isr
-	if !led {
+	if !hasLeader {
 		p.Leader, p.ErrorCode = -1, kerr.LeaderNotAvailable.Code
 	}
 	return p
 }
 
-func nameOf(known simcluster.Topics, id [16]byte) (string, bool) {
+func findTopicName(known simcluster.Topics, id [16]byte) (string, bool) {
 	for name, t := range known.Topics {
-		if idOf(t.ID) == id {
+		if parseUUID(t.ID) == id {
 			return name, true
 		}
 	}
 	return "", false
 }
 
-// idOf reads an id as Kafka writes it.
-func idOf(text string) (id [16]byte) {
+// parseUUID decodes a UUID in Kafka's base64 format.
+func parseUUID(text string) (id [16]byte) {
 	raw, err := base64.RawURLEncoding.DecodeString(text)
 	if err == nil {
 		copy(id[:], raw)
@@ -160,7 +160,7 @@ func idOf(text string) (id [16]byte) {
 	return id
 }
 
-func names(ids []int32) string {
+func joinIDs(ids []int32) string {
 	var out strings.Builder
 	for _, id := range ids {
 		out.WriteString(strconv.Itoa(int(id)) + ",")
@@ -168,11 +168,12 @@ func names(ids []int32) string {
 	return out.String()
 }
 
-// reassignments: none ever runs. In ZooKeeper mode only the controller says so.
-func (b *brokers) reassignments(id int32, req *kmsg.ListPartitionReassignmentsRequest) body {
+// listReassignments always reports none. In ZooKeeper mode, only the controller serves this
+// request.
+func (b *brokers) listReassignments(id int32, req *kmsg.ListPartitionReassignmentsRequest) body {
 	resp := req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
-	if ruler := b.c.Controller(); ruler != 0 && ruler != id {
+	if controller := b.c.Controller(); controller != 0 && controller != id {
 		resp.ErrorCode = kerr.NotController.Code
 	}
-	return encoded(resp)
+	return encodeResponse(resp)
 }

@@ -9,9 +9,9 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// change answers what changes topics. Where nobody rules, a client hears that its
-// time is over, and tries again.
-func (b *brokers) change(req kmsg.Request) body {
+// handleAdmin handles the requests that change topics. Without an active controller, the client
+// gets REQUEST_TIMED_OUT and retries.
+func (b *brokers) handleAdmin(req kmsg.Request) body {
 	switch req := req.(type) {
 	case *kmsg.CreateTopicsRequest:
 		return b.create(req)
@@ -25,8 +25,8 @@ func (b *brokers) change(req kmsg.Request) body {
 	return nil
 }
 
-func unruled(ruled bool, otherwise int16) int16 {
-	if !ruled {
+func adminErrorCode(hasController bool, otherwise int16) int16 {
+	if !hasController {
 		return kerr.RequestTimedOut.Code
 	}
 	return otherwise
@@ -41,15 +41,15 @@ func (b *brokers) create(req *kmsg.CreateTopicsRequest) body {
 				settings[c.Name] = *c.Value
 			}
 		}
-		made, ruled := b.c.CreateTopic(spec, settings)
+		created, hasController := b.c.CreateTopic(spec, settings)
 		t := kmsg.NewCreateTopicsResponseTopic()
 		t.Topic, t.NumPartitions, t.ReplicationFactor = wanted.Topic, wanted.NumPartitions, wanted.ReplicationFactor
-		if !made {
-			t.ErrorCode = unruled(ruled, kerr.TopicAlreadyExists.Code)
+		if !created {
+			t.ErrorCode = adminErrorCode(hasController, kerr.TopicAlreadyExists.Code)
 		}
 		resp.Topics = append(resp.Topics, t)
 	}
-	return encoded(resp)
+	return encodeResponse(resp)
 }
 
 func (b *brokers) delete(req *kmsg.DeleteTopicsRequest) body {
@@ -63,11 +63,11 @@ func (b *brokers) delete(req *kmsg.DeleteTopicsRequest) body {
 		if wanted.Topic == nil {
 			t.ErrorCode = kerr.UnknownTopicID.Code
 		} else {
-			t.ErrorCode = unruled(b.c.DeleteTopic(*wanted.Topic), 0)
+			t.ErrorCode = adminErrorCode(b.c.DeleteTopic(*wanted.Topic), 0)
 		}
 		resp.Topics = append(resp.Topics, t)
 	}
-	return encoded(resp)
+	return encodeResponse(resp)
 }
 
 func (b *brokers) alter(req *kmsg.IncrementalAlterConfigsRequest) body {
@@ -80,13 +80,13 @@ func (b *brokers) alter(req *kmsg.IncrementalAlterConfigsRequest) body {
 				r.ErrorCode = kerr.InvalidRequest.Code
 				continue
 			}
-			if there, ruled := b.c.SetTopic(wanted.ResourceName, c.Name, *c.Value); !there || !ruled {
-				r.ErrorCode = unruled(ruled, kerr.UnknownTopicOrPartition.Code)
+			if exists, hasController := b.c.SetTopic(wanted.ResourceName, c.Name, *c.Value); !exists || !hasController {
+				r.ErrorCode = adminErrorCode(hasController, kerr.UnknownTopicOrPartition.Code)
 			}
 		}
 		resp.Resources = append(resp.Resources, r)
 	}
-	return encoded(resp)
+	return encodeResponse(resp)
 }
 
 func (b *brokers) elect(req *kmsg.ElectLeadersRequest) body {
@@ -97,21 +97,21 @@ func (b *brokers) elect(req *kmsg.ElectLeadersRequest) body {
 	}
 	codes := map[simcluster.Election]int16{simcluster.Had: kerr.ElectionNotNeeded.Code, simcluster.Away: kerr.PreferredLeaderNotAvailable.Code,
 		simcluster.Nobody: kerr.RequestTimedOut.Code}
-	for name, became := range b.c.Elect(wanted) {
+	for name, results := range b.c.Elect(wanted) {
 		t := kmsg.NewElectLeadersResponseTopic()
 		t.Topic = name
-		for i, e := range became {
+		for i, e := range results {
 			p := kmsg.NewElectLeadersResponseTopicPartition()
 			p.Partition, p.ErrorCode = wanted[name][i], codes[e]
 			t.Partitions = append(t.Partitions, p)
 		}
 		resp.Topics = append(resp.Topics, t)
 	}
-	return encoded(resp)
+	return encodeResponse(resp)
 }
 
-// folders are those of the broker's file, all of them whole.
-func (b *brokers) folders(id int32, req *kmsg.DescribeLogDirsRequest) body {
+// describeLogDirs reports the log directories in the broker's properties file, all as healthy.
+func (b *brokers) describeLogDirs(id int32, req *kmsg.DescribeLogDirsRequest) body {
 	resp := req.ResponseKind().(*kmsg.DescribeLogDirsResponse)
 	list, _ := b.c.Settings(id)
 	for _, s := range list {
@@ -124,5 +124,5 @@ func (b *brokers) folders(id int32, req *kmsg.DescribeLogDirsRequest) body {
 			resp.Dirs = append(resp.Dirs, d)
 		}
 	}
-	return encoded(resp)
+	return encodeResponse(resp)
 }

@@ -14,8 +14,8 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// The fakes of a measurement run in a process of their own, this test binary
-// again, so that what the readers cost can be told apart.
+// Benchmarks run the fake servers in a child process of this test binary, so that the readers' cost
+// can be measured separately.
 
 const childCluster = "SIMWIRE_CLUSTER"
 
@@ -43,7 +43,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// serveAsChild serves a cluster in dual-write, says where, and ends with its input.
+// serveAsChild serves a cluster in dual-write, prints its configuration, and returns when stdin is
+// closed.
 func serveAsChild(spec string) error {
 	var s size
 	if err := json.Unmarshal([]byte(spec), &s); err != nil {
@@ -68,8 +69,8 @@ func serveAsChild(spec string) error {
 	return err
 }
 
-// inChild has a cluster in dual-write served by another process.
-func inChild(t testing.TB, s size) config.Migration {
+// startChild starts a child process that serves a cluster in dual-write.
+func startChild(t testing.TB, s size) config.Migration {
 	t.Helper()
 	spec, err := json.Marshal(s)
 	if err != nil {

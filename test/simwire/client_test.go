@@ -10,13 +10,13 @@ import (
 	"migrator/internal/remote/connect"
 )
 
-func TestOurClientFindsWhatItProducedAndChanged(t *testing.T) {
-	c, m := served(t, simcluster.Options{Topics: []simcluster.Topic{{Name: "orders", Partitions: 6, Replicas: 3, MinISR: 2}}})
-	at, topic := connect.Canary(m.Kafka), m.Canary.Topic
-	if err := canary.CreateTopic(t.Context(), at, topic, 3, 3, 2); err != nil {
+func TestCanary_ReadsBackRecordsAndConfigChanges(t *testing.T) {
+	c, m := serveCluster(t, simcluster.Options{Topics: []simcluster.Topic{{Name: "orders", Partitions: 6, Replicas: 3, MinISR: 2}}})
+	target, topic := connect.Canary(m.Kafka), m.Canary.Topic
+	if err := canary.CreateTopic(t.Context(), target, topic, 3, 3, 2); err != nil {
 		t.Fatal(err)
 	}
-	client, err := canary.Start(t.Context(), canary.Options{Cluster: at, Topic: topic, Interval: 5 * time.Millisecond, MetadataInterval: 20 * time.Millisecond})
+	client, err := canary.Start(t.Context(), canary.Options{Cluster: target, Topic: topic, Interval: 5 * time.Millisecond, MetadataInterval: 20 * time.Millisecond})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,10 +37,10 @@ func TestOurClientFindsWhatItProducedAndChanged(t *testing.T) {
 	if got := c.Topics().Configs[topic][marker.Key]; got < marker.Value {
 		t.Errorf("%s is %q, accepted was %q", marker.Key, got, marker.Value)
 	}
-	if e, err := kafkaadmin.ElectPreferred(t.Context(), at, nil); err != nil || e.Elected != 0 {
+	if e, err := kafkaadmin.ElectPreferred(t.Context(), target, nil); err != nil || e.Elected != 0 {
 		t.Errorf("an election that nobody needs: %+v, %v", e, err)
 	}
-	if err := canary.DeleteTopic(t.Context(), at, topic); err != nil || len(c.Topics().Topics) != 1 {
+	if err := canary.DeleteTopic(t.Context(), target, topic); err != nil || len(c.Topics().Topics) != 1 {
 		t.Errorf("%v, left are %d topics", err, len(c.Topics().Topics))
 	}
 }

@@ -9,21 +9,21 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// configs answers what topics and brokers are set to.
-func (b *brokers) configs(req *kmsg.DescribeConfigsRequest) body {
+// describeConfigs returns topic and broker configs.
+func (b *brokers) describeConfigs(req *kmsg.DescribeConfigsRequest) body {
 	resp := req.ResponseKind().(*kmsg.DescribeConfigsResponse)
 	topics := b.c.Topics()
-	for _, asked := range req.Resources {
+	for _, requested := range req.Resources {
 		r := kmsg.NewDescribeConfigsResponseResource()
-		r.ResourceType, r.ResourceName = asked.ResourceType, asked.ResourceName
-		if asked.ResourceType == kmsg.ConfigResourceTypeTopic {
+		r.ResourceType, r.ResourceName = requested.ResourceType, requested.ResourceName
+		if requested.ResourceType == kmsg.ConfigResourceTypeTopic {
 			describeTopic(&r, topics)
 		} else {
 			b.describeBroker(&r)
 		}
 		resp.Resources = append(resp.Resources, r)
 	}
-	return encoded(resp)
+	return encodeResponse(resp)
 }
 
 func describeTopic(r *kmsg.DescribeConfigsResponseResource, topics simcluster.Topics) {
@@ -31,9 +31,9 @@ func describeTopic(r *kmsg.DescribeConfigsResponseResource, topics simcluster.To
 		r.ErrorCode = kerr.UnknownTopicOrPartition.Code
 		return
 	}
-	set(r, "min.insync.replicas", strconv.Itoa(topics.MinISR[r.ResourceName]), kmsg.ConfigSourceDefaultConfig)
+	addConfig(r, "min.insync.replicas", strconv.Itoa(topics.MinISR[r.ResourceName]), kmsg.ConfigSourceDefaultConfig)
 	for key, value := range topics.Configs[r.ResourceName] {
-		set(r, key, value, kmsg.ConfigSourceDynamicTopicConfig)
+		addConfig(r, key, value, kmsg.ConfigSourceDynamicTopicConfig)
 	}
 }
 
@@ -47,14 +47,14 @@ func (b *brokers) describeBroker(r *kmsg.DescribeConfigsResponseResource) {
 	sources := map[string]kmsg.ConfigSource{"dynamic-broker": kmsg.ConfigSourceDynamicBrokerConfig,
 		"dynamic-default": kmsg.ConfigSourceDynamicDefaultBrokerConfig, "static": kmsg.ConfigSourceStaticBrokerConfig}
 	for _, s := range list {
-		set(r, s.Name, s.Value, sources[s.Source])
+		addConfig(r, s.Name, s.Value, sources[s.Source])
 		if last := &r.Configs[len(r.Configs)-1]; s.Sensitive {
 			last.IsSensitive, last.Value = true, nil
 		}
 	}
 }
 
-func set(r *kmsg.DescribeConfigsResponseResource, key, value string, source kmsg.ConfigSource) {
+func addConfig(r *kmsg.DescribeConfigsResponseResource, key, value string, source kmsg.ConfigSource) {
 	c := kmsg.NewDescribeConfigsResponseResourceConfig()
 	c.Name, c.Value, c.Source = key, &value, source
 	r.Configs = append(r.Configs, c)

@@ -10,26 +10,26 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// controllers answer for all controllers of a cluster.
+// controllers handles the requests to all controllers of a cluster.
 type controllers struct {
 	c   *simcluster.Cluster
 	log metadataLog
 }
 
-func (k *controllers) answer(id int32, req kmsg.Request) body {
+func (k *controllers) handle(id int32, req kmsg.Request) body {
 	switch req := req.(type) {
 	case *kmsg.ApiVersionsRequest:
 		api, _ := k.c.API(id).Get()
-		return versionsOf(req, api, controllerServes())
+		return apiVersionsResponse(req, api, controllerAPIs())
 	case *kmsg.DescribeQuorumRequest:
-		return k.quorum(id, req)
+		return k.describeQuorum(id, req)
 	case *kmsg.FetchRequest:
 		return k.fetch(id, req)
 	}
 	return nil
 }
 
-func (k *controllers) quorum(id int32, req *kmsg.DescribeQuorumRequest) body {
+func (k *controllers) describeQuorum(id int32, req *kmsg.DescribeQuorumRequest) body {
 	resp := req.ResponseKind().(*kmsg.DescribeQuorumResponse)
 	topic, p := kmsg.NewDescribeQuorumResponseTopic(), kmsg.NewDescribeQuorumResponseTopicPartition()
 	q, ok := k.c.Quorum().Quorum[id].Get()
@@ -41,7 +41,7 @@ func (k *controllers) quorum(id int32, req *kmsg.DescribeQuorumRequest) body {
 	}
 	topic.Topic, topic.Partitions = req.Topics[0].Topic, append(topic.Partitions, p)
 	resp.Topics = append(resp.Topics, topic)
-	return encoded(resp)
+	return encodeResponse(resp)
 }
 
 func replicas(list []facts.Replica) []kmsg.DescribeQuorumResponseTopicPartitionReplicaState {
@@ -62,14 +62,14 @@ func millis(t time.Time) int64 {
 	return t.UnixMilli()
 }
 
-// fetch serves the metadata log to a reader that is no replica.
+// fetch serves the metadata log to a client that is not a replica.
 func (k *controllers) fetch(id int32, req *kmsg.FetchRequest) body {
 	if len(req.Topics) != 1 || len(req.Topics[0].Partitions) != 1 {
 		return nil
 	}
 	resp := req.ResponseKind().(*kmsg.FetchResponse)
 	topic, p := kmsg.NewFetchResponseTopic(), kmsg.NewFetchResponseTopicPartition()
-	asked := req.Topics[0].Partitions[0]
+	requested := req.Topics[0].Partitions[0]
 	q, _ := k.c.Quorum().Quorum[id].Get()
 	p.CurrentLeader.LeaderID, p.CurrentLeader.LeaderEpoch = -1, q.Epoch
 	if q.HasLeader {
@@ -78,13 +78,13 @@ func (k *controllers) fetch(id int32, req *kmsg.FetchRequest) body {
 	switch {
 	case !q.IsLeader:
 		p.ErrorCode = kerr.NotLeaderForPartition.Code
-	case asked.CurrentLeaderEpoch < q.Epoch:
+	case requested.CurrentLeaderEpoch < q.Epoch:
 		p.ErrorCode = kerr.FencedLeaderEpoch.Code
 	default:
-		p.RecordBatches, p.HighWatermark = k.log.read(k.c, asked.FetchOffset, int(asked.PartitionMaxBytes))
+		p.RecordBatches, p.HighWatermark = k.log.read(k.c, requested.FetchOffset, int(requested.PartitionMaxBytes))
 		p.LastStableOffset, p.LogStartOffset = p.HighWatermark, 0
 	}
 	topic.Topic, topic.TopicID, topic.Partitions = req.Topics[0].Topic, req.Topics[0].TopicID, append(topic.Partitions, p)
 	resp.Topics = append(resp.Topics, topic)
-	return encoded(resp)
+	return encodeResponse(resp)
 }

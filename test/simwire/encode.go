@@ -10,8 +10,8 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-// Records of the metadata log after Kafka's schemas, with the fields that
-// readers of ours look at; the others are empty.
+// This file encodes metadata records according to Kafka's schemas. It sets only the fields that
+// migrator reads.
 
 // frame starts a record of a type and version.
 func frame(kind, version uint32) []byte {
@@ -32,7 +32,7 @@ func noOp() []byte { return noTags(frame(20, 0)) }
 
 func registerBroker(r kraftlog.Broker) []byte {
 	b := kbin.AppendBool(kbin.AppendInt32(frame(0, 3), r.ID), r.MigratingZK)
-	b = kbin.AppendInt64(kbin.AppendUuid(b, idOf(r.Incarnation)), r.Epoch)
+	b = kbin.AppendInt64(kbin.AppendUuid(b, parseUUID(r.Incarnation)), r.Epoch)
 	b = kbin.AppendCompactArrayLen(b, len(r.Endpoints))
 	for _, e := range r.Endpoints {
 		b = kbin.AppendCompactString(kbin.AppendCompactString(b, e.Name), e.Host)
@@ -44,22 +44,22 @@ func registerBroker(r kraftlog.Broker) []byte {
 }
 
 func registerController(r kraftlog.Controller) []byte {
-	b := kbin.AppendUuid(kbin.AppendInt32(frame(27, 0), r.ID), idOf(r.Incarnation))
+	b := kbin.AppendUuid(kbin.AppendInt32(frame(27, 0), r.ID), parseUUID(r.Incarnation))
 	return noTags(kbin.AppendCompactArrayLen(kbin.AppendCompactArrayLen(kbin.AppendBool(b, r.ZkMigrationReady), 0), 0))
 }
 
 func topicRecord(name, id string) []byte {
-	return noTags(kbin.AppendUuid(kbin.AppendCompactString(frame(2, 0), name), idOf(id)))
+	return noTags(kbin.AppendUuid(kbin.AppendCompactString(frame(2, 0), name), parseUUID(id)))
 }
 
-func removeTopic(id string) []byte { return noTags(kbin.AppendUuid(frame(9, 0), idOf(id))) }
+func removeTopic(id string) []byte { return noTags(kbin.AppendUuid(frame(9, 0), parseUUID(id))) }
 
 func partitionRecord(number int32, topic string, p kraftlog.Partition) []byte {
 	leader := p.Leader
 	if !p.HasLeader {
 		leader = -1
 	}
-	b := kbin.AppendUuid(kbin.AppendInt32(frame(3, 0), number), idOf(topic))
+	b := kbin.AppendUuid(kbin.AppendInt32(frame(3, 0), number), parseUUID(topic))
 	b = int32s(int32s(int32s(int32s(b, p.Replicas), p.ISR), p.Removing), p.Adding)
 	return noTags(kbin.AppendInt32(kbin.AppendInt32(kbin.AppendInt32(b, leader), p.LeaderEpoch), p.PartitionEpoch))
 }
@@ -73,7 +73,7 @@ func featureLevel(name string, level int16) []byte {
 	return noTags(kbin.AppendInt16(kbin.AppendCompactString(frame(12, 0), name), level))
 }
 
-// migrationState in the numbers of Kafka 3.5 and later.
+// migrationState encodes the state with the values of Kafka 3.5 and later.
 func migrationState(s cluster.MigrationState) []byte {
 	numbers := map[cluster.MigrationState]int8{cluster.StateNone: 0, cluster.StateMigration: 1, cluster.StatePreMigration: 2, cluster.StatePostMigration: 3, cluster.StateZK: 4}
 	return noTags(kbin.AppendInt8(frame(21, 0), numbers[s]))

@@ -1,7 +1,6 @@
-// Package simwire puts a simulated cluster behind sockets of this machine, where
-// real readers and clients find it: a ZooKeeper, brokers and controllers that
-// speak their protocols. Each answer is made of the cluster's state at the time
-// of the request.
+// Package simwire serves a simulated cluster on local sockets, so that real readers and clients can
+// connect to its ZooKeeper, brokers and controllers over their wire protocols. Each response
+// reflects the cluster's state at the time of the request.
 package simwire
 
 import (
@@ -16,25 +15,24 @@ import (
 	"migrator/internal/zkread/zkfake"
 )
 
-// Front is a cluster that is being served.
+// Front is the network front end of a simulated cluster.
 type Front struct {
 	zooKeeper *zkfake.Server
-	members   []string // of the ensemble, as host:port
+	members   []string // ZooKeeper servers, as host:port
 	listeners map[int32]*listener
 }
 
-// Serve puts the cluster behind sockets of this machine. A node that does not
-// run drops who connects.
+// Serve exposes the cluster on local sockets. A node that is not running closes new connections.
 func Serve(c *simcluster.Cluster) (*Front, error) {
 	f := &Front{listeners: map[int32]*listener{}}
-	brokers := &brokers{c: c, at: f.address}
-	controllers := &controllers{c: c, log: metadataLog{at: f.address}}
+	brokers := &brokers{c: c, address: f.address}
+	controllers := &controllers{c: c, log: metadataLog{address: f.address}}
 	for _, n := range c.Migration().Nodes {
-		answer := brokers.answer
+		handle := brokers.handle
 		if n.Role == cluster.Controller {
-			answer = controllers.answer
+			handle = controllers.handle
 		}
-		l, err := listen(c, n.ID, answer)
+		l, err := listen(c, n.ID, handle)
 		if err != nil {
 			f.Close()
 			return nil, fmt.Errorf("serve node %d: %w", n.ID, err)
@@ -49,7 +47,7 @@ func Serve(c *simcluster.Cluster) (*Front, error) {
 	return f, nil
 }
 
-// address is where a node listens.
+// address returns a node's listen address.
 func (f *Front) address(id int32) (host string, port int) {
 	a := f.listeners[id].Addr().(*net.TCPAddr)
 	return a.IP.String(), a.Port
@@ -69,16 +67,16 @@ func (f *Front) Describe(m *config.Migration) {
 	}
 }
 
-// Asked counts the requests so far, of the ZooKeeper servers together and of each node.
+// Asked returns the request counts so far, for all ZooKeeper servers together and for each node.
 func (f *Front) Asked() (zooKeeper int, nodes map[int32]int) {
 	nodes = map[int32]int{}
 	for id, l := range f.listeners {
-		nodes[id] = int(l.asked.Load())
+		nodes[id] = int(l.requests.Load())
 	}
 	return f.zooKeeper.Requests(), nodes
 }
 
-// Close ends all of it.
+// Close stops all servers.
 func (f *Front) Close() {
 	if f.zooKeeper != nil {
 		f.zooKeeper.Close()

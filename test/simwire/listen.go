@@ -16,40 +16,40 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// maxRequest is far above what a client of ours sends.
+// maxRequest is far larger than any request that migrator sends.
 const maxRequest = 16 << 20
 
-// body is an encoded answer; nil drops the connection, as Kafka does with a
-// request that it does not serve.
+// body is an encoded response. A nil body closes the connection, as Kafka does for an unsupported
+// request.
 type body []byte
 
-// answerer answers one request to a node.
-type answerer func(id int32, req kmsg.Request) body
+// handler handles one request to a node.
+type handler func(id int32, req kmsg.Request) body
 
-// encoded is the body of an answer in its request's version.
-func encoded(resp kmsg.Response) body { return resp.AppendTo(make([]byte, 0, 256)) }
+// encodeResponse encodes a response in the version of its request.
+func encodeResponse(resp kmsg.Response) body { return resp.AppendTo(make([]byte, 0, 256)) }
 
 // listener is the socket of one node.
 type listener struct {
 	net.Listener
-	c      *simcluster.Cluster
-	id     int32
-	answer answerer
-	wait   sync.WaitGroup
-	asked  atomic.Int64 // requests of all clients
+	c        *simcluster.Cluster
+	id       int32
+	handle   handler
+	wg       sync.WaitGroup
+	requests atomic.Int64 // total from all clients
 
 	mu     sync.Mutex
 	conns  map[net.Conn]bool
 	closed bool
 }
 
-func listen(c *simcluster.Cluster, id int32, answer answerer) (*listener, error) {
+func listen(c *simcluster.Cluster, id int32, handle handler) (*listener, error) {
 	socket, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
 	}
-	l := &listener{Listener: socket, c: c, id: id, answer: answer, conns: map[net.Conn]bool{}}
-	l.wait.Go(l.accept)
+	l := &listener{Listener: socket, c: c, id: id, handle: handle, conns: map[net.Conn]bool{}}
+	l.wg.Go(l.accept)
 	return l, nil
 }
 
@@ -61,7 +61,7 @@ func (l *listener) close() {
 		conn.Close()
 	}
 	l.mu.Unlock()
-	l.wait.Wait()
+	l.wg.Wait()
 }
 
 func (l *listener) accept() {
@@ -78,8 +78,8 @@ func (l *listener) accept() {
 			continue
 		}
 		l.conns[conn] = true
-		l.wait.Go(func() {
-			// Whoever is cut off tries again; why does not matter to it.
+		l.wg.Go(func() {
+			// A disconnected client retries regardless of the cause.
 			_ = l.serve(conn, serial)
 			conn.Close()
 			l.mu.Lock()
@@ -92,7 +92,8 @@ func (l *listener) accept() {
 
 var errGone = errors.New("the process that took the connection is gone")
 
-// serve answers one connection in order, as long as the process runs that accepted it.
+// serve handles a connection's requests in order, until the simulated process that accepted it
+// exits.
 func (l *listener) serve(conn net.Conn, serial int) error {
 	in := bufio.NewReader(conn)
 	head := make([]byte, 4)
@@ -112,18 +113,18 @@ func (l *listener) serve(conn net.Conn, serial int) error {
 		if err != nil {
 			return err
 		}
-		l.asked.Add(1)
+		l.requests.Add(1)
 		if l.c.Answering(l.id) != serial {
 			return errGone
 		}
-		answer := l.answer(l.id, req)
-		if answer == nil {
+		resp := l.handle(l.id, req)
+		if resp == nil {
 			return fmt.Errorf("%s is not served here", kmsg.NameForKey(req.Key()))
 		}
 		if l.c.Answering(l.id) != serial {
 			return errGone
 		}
-		if err := reply(conn, req, correlation, answer); err != nil {
+		if err := reply(conn, req, correlation, resp); err != nil {
 			return err
 		}
 	}
@@ -133,7 +134,7 @@ func (l *listener) serve(conn net.Conn, serial int) error {
 func decode(frame []byte) (kmsg.Request, int32, error) {
 	r := kbin.Reader{Src: frame}
 	key, version, correlation := r.Int16(), r.Int16(), r.Int32()
-	r.NullableString() // who asks
+	r.NullableString() // client ID
 	req := kmsg.RequestForKey(key)
 	if req == nil || version < 0 || version > req.MaxVersion() {
 		return nil, 0, fmt.Errorf("request %d version %d", key, version)
@@ -148,13 +149,13 @@ func decode(frame []byte) (kmsg.Request, int32, error) {
 	return req, correlation, nil
 }
 
-func reply(conn net.Conn, req kmsg.Request, correlation int32, answer body) error {
+func reply(conn net.Conn, req kmsg.Request, correlation int32, resp body) error {
 	head := binary.BigEndian.AppendUint32(make([]byte, 4, 9), uint32(correlation))
 	if req.IsFlexible() && req.Key() != apiVersions {
 		head = append(head, 0) // no tags
 	}
-	binary.BigEndian.PutUint32(head, uint32(len(head)-4+len(answer)))
-	parts := net.Buffers{head, answer}
+	binary.BigEndian.PutUint32(head, uint32(len(head)-4+len(resp)))
+	parts := net.Buffers{head, resp}
 	_, err := parts.WriteTo(conn)
 	return err
 }

@@ -13,17 +13,17 @@ import (
 // recordsInBatch keeps batches small enough to be fetched one by one.
 const recordsInBatch = 1000
 
-// metadataLog is the log whose folding gives what the quorum knows. A cluster
-// has no records, so they are made of what is new in it, each time somebody reads.
+// metadataLog is a log that replays to the quorum's image. The simulated cluster has no metadata
+// records, so each read generates them from the changes to the image.
 type metadataLog struct {
-	// at is the broker's socket, which its registration in ZooKeeper names too.
-	at      func(id int32) (host string, port int)
+	// address returns a broker's listen address, which matches its registration in ZooKeeper.
+	address func(id int32) (host string, port int)
 	mu      sync.Mutex
 	batches []batch
 	next    int64
 	epoch   int32
-	image   kraftlog.Image // what the batches fold into
-	topics  int            // the changes to topics that are in it
+	image   kraftlog.Image // result of replaying the batches
+	topics  int            // number of topic changes that image includes
 }
 
 type batch struct {
@@ -31,18 +31,17 @@ type batch struct {
 	bytes []byte
 }
 
-// read answers batches from an offset on, at least one if there is any, and the
-// high watermark.
+// read returns the batches from an offset, at least one if any exists, and the high watermark.
 func (l *metadataLog) read(c *simcluster.Cluster, from int64, limit int) ([]byte, int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	topics := c.Topics().Changes // before the image: what changes in between is looked at again
+	topics := c.Topics().Changes // read before the image, so that the next call sees a concurrent change
 	if now, ok := c.Quorum().Log.Get(); ok {
 		l.write(c, now, topics)
 	}
 	i, found := slices.BinarySearchFunc(l.batches, from, func(b batch, from int64) int { return int(b.base - from) })
 	if !found && i > 0 {
-		i-- // the batch that holds the offset
+		i-- // the batch that contains the offset
 	}
 	var out []byte
 	for _, b := range l.batches[i:] {
@@ -54,15 +53,15 @@ func (l *metadataLog) read(c *simcluster.Cluster, from int64, limit int) ([]byte
 	return out, l.next
 }
 
-// write appends what is new, and records that say nothing up to the high watermark.
+// write appends records for the changes, padded with no-op records up to the high watermark.
 func (l *metadataLog) write(c *simcluster.Cluster, now facts.Log, topics int) {
 	if now.HighWatermark < l.next || now.Epoch < l.epoch {
-		l.batches, l.next, l.image, l.topics = nil, 0, kraftlog.Image{}, 0 // another quorum
+		l.batches, l.next, l.image, l.topics = nil, 0, kraftlog.Image{}, 0 // the quorum was replaced
 	}
 	l.epoch = now.Epoch
-	records := l.difference(l.image, now.Image)
+	records := l.diffImages(l.image, now.Image)
 	if l.topics != topics || len(l.image.Topics) != len(now.Image.Topics) {
-		records = append(topicDifference(l.image, now.Image), records...)
+		records = append(diffTopics(l.image, now.Image), records...)
 	}
 	l.topics = topics
 	for l.next < now.HighWatermark-int64(len(records)) {
@@ -80,8 +79,8 @@ func (l *metadataLog) append(records [][]byte) {
 	l.next += int64(len(records))
 }
 
-// difference is what to write so that one image becomes the other, topics apart.
-func (l *metadataLog) difference(old, now kraftlog.Image) [][]byte {
+// diffImages returns the records that turn one image into the other, except for topics.
+func (l *metadataLog) diffImages(old, now kraftlog.Image) [][]byte {
 	var out [][]byte
 	for name, level := range now.Features {
 		if old.Features[name] != level {
@@ -96,7 +95,7 @@ func (l *metadataLog) difference(old, now kraftlog.Image) [][]byte {
 	for _, id := range slices.Sorted(maps.Keys(now.Brokers)) {
 		b, was := now.Brokers[id], old.Brokers[id]
 		if b.Epoch != was.Epoch || b.Incarnation != was.Incarnation || b.Fenced != was.Fenced || b.InControlledShutdown != was.InControlledShutdown {
-			host, port := l.at(id)
+			host, port := l.address(id)
 			b.Endpoints = []kraftlog.Endpoint{{Name: "PLAINTEXT", Host: host, Port: uint16(port)}}
 			out = append(out, registerBroker(b))
 		}
@@ -107,7 +106,7 @@ func (l *metadataLog) difference(old, now kraftlog.Image) [][]byte {
 	return out
 }
 
-func topicDifference(old, now kraftlog.Image) [][]byte {
+func diffTopics(old, now kraftlog.Image) [][]byte {
 	var out [][]byte
 	for name, t := range old.Topics {
 		if now.Topics[name].ID != t.ID {

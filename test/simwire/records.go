@@ -9,15 +9,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// logs are the records that clients produced, of all brokers: a replica that is
-// in sync has them all.
+// logs stores the produced records once for all brokers, because every in-sync replica has all of
+// them.
 type logs struct {
-	mu        sync.Mutex
-	of        map[place]*recordLog
-	producers int64
+	mu         sync.Mutex
+	partitions map[topicPartition]*recordLog
+	producers  int64
 }
 
-type place struct {
+type topicPartition struct {
 	topic     string
 	partition int32
 }
@@ -35,14 +35,14 @@ func (l *recordLog) end() int64 {
 	return l.next[len(l.next)-1]
 }
 
-// Where a batch says its offset, its length and how many records it has.
+// Byte positions in a record batch header.
 const (
 	lengthAt    = 8
 	lastDeltaAt = 23
-	batchHead   = 12 // what the length leaves out
+	batchHead   = 12 // bytes that the length field excludes
 )
 
-// add takes batches in and answers the first one's offset.
+// add appends batches and returns the base offset of the first.
 func (l *recordLog) add(data []byte) int64 {
 	first := l.end()
 	for len(data) > lastDeltaAt+4 {
@@ -57,8 +57,8 @@ func (l *recordLog) add(data []byte) int64 {
 	return first
 }
 
-// from are the batches from an offset on.
-func (l *recordLog) from(offset int64, most int) []byte {
+// readFrom returns the batches from an offset.
+func (l *recordLog) readFrom(offset int64, maxBytes int) []byte {
 	var out []byte
 	if l == nil {
 		return out
@@ -67,7 +67,7 @@ func (l *recordLog) from(offset int64, most int) []byte {
 		if next <= offset {
 			continue
 		}
-		if len(out) > 0 && len(out)+len(l.batches[i]) > most {
+		if len(out) > 0 && len(out)+len(l.batches[i]) > maxBytes {
 			break
 		}
 		out = append(out, l.batches[i]...)
@@ -75,8 +75,8 @@ func (l *recordLog) from(offset int64, most int) []byte {
 	return out
 }
 
-// records answers producers and consumers.
-func (b *brokers) records(id int32, req kmsg.Request) body {
+// handleRecords handles producer and consumer requests.
+func (b *brokers) handleRecords(id int32, req kmsg.Request) body {
 	switch req := req.(type) {
 	case *kmsg.InitProducerIDRequest:
 		resp := req.ResponseKind().(*kmsg.InitProducerIDResponse)
@@ -84,15 +84,15 @@ func (b *brokers) records(id int32, req kmsg.Request) body {
 		defer b.logs.mu.Unlock()
 		b.logs.producers++
 		resp.ProducerID = b.logs.producers
-		return encoded(resp)
+		return encodeResponse(resp)
 	case *kmsg.ProduceRequest:
 		return b.produce(id, req)
 	case *kmsg.FetchRequest:
 		return b.fetch(id, req)
 	case *kmsg.ListOffsetsRequest:
-		return b.offsets(id, req)
+		return b.listOffsets(id, req)
 	case *kmsg.OffsetForLeaderEpochRequest:
-		return b.epochs(req)
+		return b.offsetsForLeaderEpoch(req)
 	}
 	return nil
 }
@@ -105,44 +105,44 @@ func (b *brokers) produce(id int32, req *kmsg.ProduceRequest) body {
 		for _, part := range sent.Partitions {
 			p := kmsg.NewProduceResponseTopicPartition()
 			p.Partition = part.Partition
-			switch _, leads, enough := b.c.Takes(sent.Topic, part.Partition, id); {
-			case !leads:
+			switch _, isLeader, enough := b.c.Takes(sent.Topic, part.Partition, id); {
+			case !isLeader:
 				p.ErrorCode = kerr.NotLeaderForPartition.Code
 			case !enough:
 				p.ErrorCode = kerr.NotEnoughReplicas.Code
 			default:
-				p.BaseOffset = b.logs.add(place{sent.Topic, part.Partition}, part.Records)
+				p.BaseOffset = b.logs.add(topicPartition{sent.Topic, part.Partition}, part.Records)
 			}
 			t.Partitions = append(t.Partitions, p)
 		}
 		resp.Topics = append(resp.Topics, t)
 	}
-	return encoded(resp)
+	return encodeResponse(resp)
 }
 
-func (l *logs) add(at place, records []byte) int64 {
+func (l *logs) add(at topicPartition, records []byte) int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.of == nil {
-		l.of = map[place]*recordLog{}
+	if l.partitions == nil {
+		l.partitions = map[topicPartition]*recordLog{}
 	}
-	if l.of[at] == nil {
-		l.of[at] = &recordLog{}
+	if l.partitions[at] == nil {
+		l.partitions[at] = &recordLog{}
 	}
-	return l.of[at].add(records)
+	return l.partitions[at].add(records)
 }
 
 // fetch waits as long as the client allows when there is nothing new.
 func (b *brokers) fetch(id int32, req *kmsg.FetchRequest) body {
-	resp, some := b.fetched(id, req)
-	if !some {
+	resp, ready := b.tryFetch(id, req)
+	if !ready {
 		<-time.After(time.Duration(req.MaxWaitMillis) * time.Millisecond)
-		resp, _ = b.fetched(id, req)
+		resp, _ = b.tryFetch(id, req)
 	}
-	return encoded(resp)
+	return encodeResponse(resp)
 }
 
-func (b *brokers) fetched(id int32, req *kmsg.FetchRequest) (resp *kmsg.FetchResponse, some bool) {
+func (b *brokers) tryFetch(id int32, req *kmsg.FetchRequest) (resp *kmsg.FetchResponse, ready bool) {
 	resp = req.ResponseKind().(*kmsg.FetchResponse)
 	known := b.c.Topics()
 	b.logs.mu.Lock()
@@ -152,27 +152,27 @@ func (b *brokers) fetched(id int32, req *kmsg.FetchRequest) (resp *kmsg.FetchRes
 		t.Topic, t.TopicID = wanted.Topic, wanted.TopicID
 		name := wanted.Topic
 		if name == "" {
-			name, _ = nameOf(known, wanted.TopicID)
+			name, _ = findTopicName(known, wanted.TopicID)
 		}
 		for _, part := range wanted.Partitions {
 			p := kmsg.NewFetchResponseTopicPartition()
 			p.Partition = part.Partition
-			if _, leads, _ := b.c.Takes(name, part.Partition, id); !leads {
-				p.ErrorCode, some = kerr.NotLeaderForPartition.Code, true
+			if _, isLeader, _ := b.c.Takes(name, part.Partition, id); !isLeader {
+				p.ErrorCode, ready = kerr.NotLeaderForPartition.Code, true
 			} else {
-				l := b.logs.of[place{name, part.Partition}]
+				l := b.logs.partitions[topicPartition{name, part.Partition}]
 				p.HighWatermark, p.LastStableOffset = l.end(), l.end()
-				p.RecordBatches = l.from(part.FetchOffset, int(part.PartitionMaxBytes))
-				some = some || len(p.RecordBatches) > 0
+				p.RecordBatches = l.readFrom(part.FetchOffset, int(part.PartitionMaxBytes))
+				ready = ready || len(p.RecordBatches) > 0
 			}
 			t.Partitions = append(t.Partitions, p)
 		}
 		resp.Topics = append(resp.Topics, t)
 	}
-	return resp, some
+	return resp, ready
 }
 
-func (b *brokers) offsets(id int32, req *kmsg.ListOffsetsRequest) body {
+func (b *brokers) listOffsets(id int32, req *kmsg.ListOffsetsRequest) body {
 	resp := req.ResponseKind().(*kmsg.ListOffsetsResponse)
 	b.logs.mu.Lock()
 	defer b.logs.mu.Unlock()
@@ -181,23 +181,23 @@ func (b *brokers) offsets(id int32, req *kmsg.ListOffsetsRequest) body {
 		t.Topic = wanted.Topic
 		for _, part := range wanted.Partitions {
 			p := kmsg.NewListOffsetsResponseTopicPartition()
-			epoch, leads, _ := b.c.Takes(wanted.Topic, part.Partition, id)
+			epoch, isLeader, _ := b.c.Takes(wanted.Topic, part.Partition, id)
 			p.Partition, p.LeaderEpoch, p.Offset = part.Partition, epoch, 0
-			if !leads {
+			if !isLeader {
 				p.ErrorCode = kerr.NotLeaderForPartition.Code
 			}
-			if part.Timestamp == -1 { // the end
-				p.Offset = b.logs.of[place{wanted.Topic, part.Partition}].end()
+			if part.Timestamp == -1 { // latest offset
+				p.Offset = b.logs.partitions[topicPartition{wanted.Topic, part.Partition}].end()
 			}
 			t.Partitions = append(t.Partitions, p)
 		}
 		resp.Topics = append(resp.Topics, t)
 	}
-	return encoded(resp)
+	return encodeResponse(resp)
 }
 
-// epochs: no log was ever cut.
-func (b *brokers) epochs(req *kmsg.OffsetForLeaderEpochRequest) body {
+// offsetsForLeaderEpoch always returns the log end offset, because logs are never truncated.
+func (b *brokers) offsetsForLeaderEpoch(req *kmsg.OffsetForLeaderEpochRequest) body {
 	resp := req.ResponseKind().(*kmsg.OffsetForLeaderEpochResponse)
 	b.logs.mu.Lock()
 	defer b.logs.mu.Unlock()
@@ -206,10 +206,10 @@ func (b *brokers) epochs(req *kmsg.OffsetForLeaderEpochRequest) body {
 		t.Topic = wanted.Topic
 		for _, part := range wanted.Partitions {
 			p := kmsg.NewOffsetForLeaderEpochResponseTopicPartition()
-			p.Partition, p.LeaderEpoch, p.EndOffset = part.Partition, part.LeaderEpoch, b.logs.of[place{wanted.Topic, part.Partition}].end()
+			p.Partition, p.LeaderEpoch, p.EndOffset = part.Partition, part.LeaderEpoch, b.logs.partitions[topicPartition{wanted.Topic, part.Partition}].end()
 			t.Partitions = append(t.Partitions, p)
 		}
 		resp.Topics = append(resp.Topics, t)
 	}
-	return encoded(resp)
+	return encodeResponse(resp)
 }

@@ -18,14 +18,14 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// rounds tells of each round that ended. Machines are not looked at: the nodes
-// of this cluster have none.
-type rounds struct {
+// notifyingObserver sends the snapshot of each completed poll to a channel. It skips host checks,
+// because this cluster has no hosts.
+type notifyingObserver struct {
 	*observe.Observer
 	ended chan facts.Snapshot
 }
 
-func (r rounds) Round(ctx context.Context, want observe.Want) facts.Snapshot {
+func (r notifyingObserver) Round(ctx context.Context, want observe.Want) facts.Snapshot {
 	want.Machines, want.Lines, want.Files, want.Meta = []int32{}, nil, false, false
 	s := r.Observer.Round(ctx, want)
 	select {
@@ -35,7 +35,7 @@ func (r rounds) Round(ctx context.Context, want observe.Want) facts.Snapshot {
 	return s
 }
 
-// idle performs nothing: nobody approves a plan.
+// idle is a stub executor and canary. The benchmark never approves a plan.
 type idle struct{}
 
 func (idle) Do(context.Context, execute.Task) (execute.Result, error) {
@@ -51,8 +51,8 @@ func (idle) Run() (string, canary.Stats, bool) { return "", canary.Stats{}, fals
 func (idle) Quiet(bool)                        {}
 func (idle) SetPace(canary.Pace)               {}
 
-// journalled is the size of all entries so far.
-func journalled(b *testing.B, store *simcluster.Store) (size int) {
+// journalSize returns the total size of all journal entries.
+func journalSize(b *testing.B, store *simcluster.Store) (size int) {
 	b.Helper()
 	all, err := store.Read()
 	if err != nil {
@@ -64,46 +64,46 @@ func journalled(b *testing.B, store *simcluster.Store) (size int) {
 	return size
 }
 
-// BenchmarkRest is a service that waits in dual-write: rounds at the poll
-// interval, each judged, and a whole comparison of both stores every half minute.
-func BenchmarkRest(b *testing.B) {
-	m := inChild(b, thousand)
+// BenchmarkService_Idle measures an idle service in dual-write. It polls and evaluates the gates at
+// the poll interval, and fully compares ZooKeeper with the metadata log every 30 seconds.
+func BenchmarkService_Idle(b *testing.B) {
+	m := startChild(b, thousandBrokers)
 	m.Canary.Off = true
 	store := simcluster.NewStore()
 	if _, err := store.Append(string(record.KindMoved), "this benchmark", 1, record.Body{Moved: &record.Moved{From: cluster.Load, To: cluster.DualWrite}}, func(journal.Entry) error { return nil }); err != nil {
 		b.Fatal(err)
 	}
-	eye := rounds{observer(b, m), make(chan facts.Snapshot)}
-	machine, err := orchestrate.New(m, orchestrate.Deps{Observer: eye, Executor: idle{}, Journal: store, Blobs: store, Canary: idle{}, Now: time.Now, Log: slog.New(slog.DiscardHandler), Claim: func(string) error { return nil }})
+	obs := notifyingObserver{newObserver(b, m), make(chan facts.Snapshot)}
+	machine, err := orchestrate.New(m, orchestrate.Deps{Observer: obs, Executor: idle{}, Journal: store, Blobs: store, Canary: idle{}, Now: time.Now, Log: slog.New(slog.DiscardHandler), Claim: func(string) error { return nil }})
 	if err != nil {
 		b.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(b.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- machine.Run(ctx) }()
-	for s := <-eye.ended; !s.Log.Known() || !s.ZKTopics.Known() || !s.MinISR.Known(); s = <-eye.ended {
+	for s := <-obs.ended; !s.Log.Known() || !s.ZKTopics.Known() || !s.MinISR.Known(); s = <-obs.ended {
 	}
-	box, leave := machine.Subscribe()
-	defer leave()
+	updates, unsubscribe := machine.Subscribe()
+	defer unsubscribe()
 	resetPeak()
-	since, written := spentNow(b), journalled(b, store)
-	var decided time.Duration // from the end of a round to the status that rests on it
+	since, written := currentUsage(b), journalSize(b, store)
+	var decided time.Duration // from the end of a poll until its status is published
 	b.ResetTimer()
 	for range b.N {
-		s := <-eye.ended
+		s := <-obs.ended
 		seen := time.Now()
 		for st := machine.Status(); st.ObservedAt == nil || st.ObservedAt.Before(s.Begun); st = machine.Status() {
-			<-box
+			<-updates
 		}
 		decided += time.Since(seen)
 	}
-	now := spentNow(b)
+	now := currentUsage(b)
 	b.StopTimer()
 	b.ReportMetric(decided.Seconds()/float64(b.N), "decided-s")
-	b.ReportMetric(float64(journalled(b, store)-written)/now.at.Sub(since.at).Hours(), "journal-B/h")
+	b.ReportMetric(float64(journalSize(b, store)-written)/now.at.Sub(since.at).Hours(), "journal-B/h")
 	report(b, "round", b.N, since, now)
-	b.ReportMetric(100*(now.processor-since.processor).Seconds()/now.at.Sub(since.at).Seconds(), "%-of-a-core")
-	b.ReportMetric(peak(b), "peak-MiB")
+	b.ReportMetric(100*(now.cpu-since.cpu).Seconds()/now.at.Sub(since.at).Seconds(), "%-of-a-core")
+	b.ReportMetric(peakRSS(b), "peak-MiB")
 	stop()
 	if err := <-ended; !errors.Is(err, context.Canceled) {
 		b.Error(err)

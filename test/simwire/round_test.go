@@ -16,8 +16,8 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// served is a cluster with its front, and how migrations.yaml describes them.
-func served(t testing.TB, o simcluster.Options) (*simcluster.Cluster, config.Migration) {
+// serveCluster serves a simulated cluster and returns it with its configuration.
+func serveCluster(t testing.TB, o simcluster.Options) (*simcluster.Cluster, config.Migration) {
 	t.Helper()
 	c := simcluster.New(o)
 	f, err := Serve(c)
@@ -30,7 +30,7 @@ func served(t testing.TB, o simcluster.Options) (*simcluster.Cluster, config.Mig
 	return c, m
 }
 
-func observer(t testing.TB, m config.Migration) *observe.Observer {
+func newObserver(t testing.TB, m config.Migration) *observe.Observer {
 	t.Helper()
 	o, err := observe.New(m, observe.Deps{})
 	if err != nil {
@@ -44,8 +44,8 @@ func observer(t testing.TB, m config.Migration) *observe.Observer {
 	return o
 }
 
-// everything is what can be read by protocols alone.
-func everything(m config.Migration) observe.Want {
+// wantAll requests every fact that can be read without host access.
+func wantAll(m config.Migration) observe.Want {
 	w := observe.Want{Topics: true, Quorum: true, Log: true, MinISR: true, Named: true, Machines: []int32{}}
 	for _, n := range m.Inventory().Brokers {
 		w.Settings = append(w.Settings, n.ID)
@@ -53,8 +53,8 @@ func everything(m config.Migration) observe.Want {
 	return w
 }
 
-// dualWrite brings the cluster there and waits for it.
-func dualWrite(t testing.TB, c *simcluster.Cluster) {
+// advanceToDualWrite advances the cluster and waits until it is in dual-write.
+func advanceToDualWrite(t testing.TB, c *simcluster.Cluster) {
 	t.Helper()
 	c.Advance()
 	deadline := time.Now().Add(time.Minute)
@@ -66,24 +66,24 @@ func dualWrite(t testing.TB, c *simcluster.Cluster) {
 	}
 }
 
-func TestRealReadersSeeWhatTheClusterIs(t *testing.T) {
+func TestObserver_MatchesTheSimulatedCluster(t *testing.T) {
 	for _, phase := range []string{"before", "dual-write"} {
 		t.Run(phase, func(t *testing.T) {
-			c, m := served(t, simcluster.Options{})
+			c, m := serveCluster(t, simcluster.Options{})
 			if phase == "dual-write" {
-				dualWrite(t, c)
+				advanceToDualWrite(t, c)
 			}
-			o, want := observer(t, m), everything(m)
-			o.Round(t.Context(), want) // the first reading of what is slow begins
-			got := settled(t.Context(), o, want)
-			life := c.Live(simcluster.NewStore(), simcluster.NewStore())
-			compare(t, life.Round(t.Context(), want), got, phase != "before")
+			o, want := newObserver(t, m), wantAll(m)
+			o.Round(t.Context(), want) // starts the slow background reads
+			got := pollUntilComplete(t.Context(), o, want)
+			simulated := c.Live(simcluster.NewStore(), simcluster.NewStore())
+			compare(t, simulated.Round(t.Context(), want), got, phase != "before")
 		})
 	}
 }
 
-// settled is a round that has what is read beside the rounds.
-func settled(ctx context.Context, o *observe.Observer, want observe.Want) facts.Snapshot {
+// pollUntilComplete polls until the snapshot includes the results of the background reads.
+func pollUntilComplete(ctx context.Context, o *observe.Observer, want observe.Want) facts.Snapshot {
 	for {
 		s := o.Round(ctx, want)
 		if s.MinISR.Known() && s.ZKTopics.Known() || ctx.Err() != nil {
@@ -94,20 +94,20 @@ func settled(ctx context.Context, o *observe.Observer, want observe.Want) facts.
 
 func compare(t *testing.T, want, got facts.Snapshot, quorum bool) {
 	t.Helper()
-	same(t, "ClusterID", want.ClusterID, got.ClusterID)
-	same(t, "Holder", want.Holder, got.Holder)
-	same(t, "ZKEpoch", want.ZKEpoch, got.ZKEpoch)
-	same(t, "Migration", want.Migration, got.Migration, cmpopts.IgnoreFields(facts.MigrationZnode{}, "Version", "Offset")) // they go on
-	same(t, "Registered", want.Registered, got.Registered, cmpopts.IgnoreFields(facts.Registration{}, "Host", "Port", "Endpoints"))
-	same(t, "Ensemble", want.Ensemble, got.Ensemble, cmpopts.IgnoreFields(facts.ZKMember{}, "Address", "Mode", "Version"))
-	same(t, "Deleting", want.Deleting, got.Deleting)
-	same(t, "ZKTopics", want.ZKTopics, got.ZKTopics, cmpopts.IgnoreFields(facts.ZKTopics{}, "ProducerIDs", "Tokens"), cmp.Comparer(func(a, b facts.Fact[kraftlog.Settings]) bool { return a.Known() && b.Known() }))
-	same(t, "ZKMarker", want.ZKMarker, got.ZKMarker)
-	same(t, "Metadata", want.Metadata, got.Metadata, cmpopts.IgnoreFields(facts.Metadata{}, "From", "Controller"), cmpopts.IgnoreFields(facts.MetadataBroker{}, "Host", "Port"))
-	same(t, "MinISR", want.MinISR, got.MinISR)
-	same(t, "Reassigning", want.Reassigning, got.Reassigning)
+	compareFact(t, "ClusterID", want.ClusterID, got.ClusterID)
+	compareFact(t, "Holder", want.Holder, got.Holder)
+	compareFact(t, "ZKEpoch", want.ZKEpoch, got.ZKEpoch)
+	compareFact(t, "Migration", want.Migration, got.Migration, cmpopts.IgnoreFields(facts.MigrationZnode{}, "Version", "Offset")) // these fields keep advancing
+	compareFact(t, "Registered", want.Registered, got.Registered, cmpopts.IgnoreFields(facts.Registration{}, "Host", "Port", "Endpoints"))
+	compareFact(t, "Ensemble", want.Ensemble, got.Ensemble, cmpopts.IgnoreFields(facts.ZKMember{}, "Address", "Mode", "Version"))
+	compareFact(t, "Deleting", want.Deleting, got.Deleting)
+	compareFact(t, "ZKTopics", want.ZKTopics, got.ZKTopics, cmpopts.IgnoreFields(facts.ZKTopics{}, "ProducerIDs", "Tokens"), cmp.Comparer(func(a, b facts.Fact[kraftlog.Settings]) bool { return a.Known() && b.Known() }))
+	compareFact(t, "ZKMarker", want.ZKMarker, got.ZKMarker)
+	compareFact(t, "Metadata", want.Metadata, got.Metadata, cmpopts.IgnoreFields(facts.Metadata{}, "From", "Controller"), cmpopts.IgnoreFields(facts.MetadataBroker{}, "Host", "Port"))
+	compareFact(t, "MinISR", want.MinISR, got.MinISR)
+	compareFact(t, "Reassigning", want.Reassigning, got.Reassigning)
 	for id := range want.Settings {
-		same(t, "Settings", want.Settings[id], got.Settings[id], cmpopts.SortSlices(func(a, b facts.Setting) bool { return a.Name < b.Name }))
+		compareFact(t, "Settings", want.Settings[id], got.Settings[id], cmpopts.SortSlices(func(a, b facts.Setting) bool { return a.Name < b.Name }))
 	}
 	for id := range want.Named {
 		if !got.Named[id].Known() {
@@ -116,27 +116,27 @@ func compare(t *testing.T, want, got facts.Snapshot, quorum bool) {
 	}
 	for id := range want.API {
 		if want.API[id].Known() {
-			same(t, "API", want.API[id], got.API[id])
+			compareFact(t, "API", want.API[id], got.API[id])
 		}
 	}
 	if !quorum {
 		return
 	}
 	for id, f := range want.Quorum {
-		if q, _ := f.Get(); !q.IsLeader { // it knows nothing else, and the simulation's own answer names the leader
+		if q, _ := f.Get(); !q.IsLeader { // a follower returns nothing over the wire, while the simulator names the leader
 			want.Quorum[id] = facts.Known(facts.Quorum{}, f.Source(), f.Begun())
 		}
-		same(t, "Quorum", want.Quorum[id], got.Quorum[id], cmpopts.IgnoreFields(facts.Quorum{}, "HighWatermark"),
+		compareFact(t, "Quorum", want.Quorum[id], got.Quorum[id], cmpopts.IgnoreFields(facts.Quorum{}, "HighWatermark"),
 			cmpopts.IgnoreFields(facts.Replica{}, "LogEndOffset", "LastFetch", "LastCaughtUp"))
 	}
-	// Records lie where there was room for them, and later ones say nothing.
-	same(t, "Log", want.Log, got.Log, cmpopts.IgnoreFields(facts.Log{}, "HighWatermark"),
+	// Ignore offsets: generated records are placed wherever they fit, and later ones are no-ops.
+	compareFact(t, "Log", want.Log, got.Log, cmpopts.IgnoreFields(facts.Log{}, "HighWatermark"),
 		cmpopts.IgnoreFields(kraftlog.Image{}, "Offset", "StateOffset", "LastChange", "Recent", "Other"), cmpopts.IgnoreFields(kraftlog.Broker{}, "RegisteredAt", "Endpoints"),
 		cmpopts.IgnoreFields(kraftlog.Controller{}, "Offset"))
 }
 
-// same compares what two facts say, not when and where it was read.
-func same[T any](t *testing.T, name string, want, got facts.Fact[T], opts ...cmp.Option) {
+// compareFact compares the values of two facts and ignores their time and source.
+func compareFact[T any](t *testing.T, name string, want, got facts.Fact[T], opts ...cmp.Option) {
 	t.Helper()
 	w, known := want.Get()
 	g, ok := got.Get()

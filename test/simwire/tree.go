@@ -12,27 +12,27 @@ import (
 	"migrator/internal/zkread/zkfake"
 )
 
-// someSession owns the ephemeral znodes of brokers.
-const someSession = 7
+// brokerSession owns the ephemeral znodes of brokers.
+const brokerSession = 7
 
-// tree keeps the znodes of a ZooKeeper as the cluster has them.
+// tree mirrors the simulated cluster's state into the znodes of a fake ZooKeeper.
 type tree struct {
-	c      *simcluster.Cluster
-	at     func(id int32) (host string, port int)
-	server *zkfake.Server
-	placed map[string]zkfake.Znode // what stands alone, as placed last
-	ids    map[int32]int64         // registrations
-	topics simcluster.Stored
+	c       *simcluster.Cluster
+	address func(id int32) (host string, port int)
+	server  *zkfake.Server
+	placed  map[string]zkfake.Znode // last written state of the individually managed znodes
+	ids     map[int32]int64         // czxid of each broker registration
+	topics  simcluster.Stored
 
-	notices int // of changed settings so far
+	notifications int // config change notifications so far
 }
 
-func serveTree(c *simcluster.Cluster, at func(id int32) (host string, port int)) (*zkfake.Server, []string, error) {
+func serveTree(c *simcluster.Cluster, address func(id int32) (host string, port int)) (*zkfake.Server, []string, error) {
 	server, err := zkfake.Start()
 	if err != nil {
 		return nil, nil, fmt.Errorf("serve ZooKeeper: %w", err)
 	}
-	t := &tree{c: c, at: at, server: server, placed: map[string]zkfake.Znode{}, ids: map[int32]int64{}}
+	t := &tree{c: c, address: address, server: server, placed: map[string]zkfake.Znode{}, ids: map[int32]int64{}}
 	var members []string
 	for i := range c.Tree().Serving {
 		addr, err := server.Member(func() bool {
@@ -63,27 +63,27 @@ func (t *tree) Refresh() {
 	if !now.Writable {
 		return
 	}
-	t.place("/cluster/id", true, zkfake.Znode{Data: text(map[string]any{"version": "1", "id": now.ClusterID})})
-	t.place("/controller", now.Holder.Present, holder(now.Holder))
-	t.place("/controller_epoch", true, zkfake.Znode{Data: []byte(strconv.Itoa(now.Epoch)), Version: int32(now.Epoch)})
-	t.place("/migration", now.Migration.Present, migration(now.Migration))
+	t.syncZnode("/cluster/id", true, zkfake.Znode{Data: toJSON(map[string]any{"version": "1", "id": now.ClusterID})})
+	t.syncZnode("/controller", now.Holder.Present, controllerZnode(now.Holder))
+	t.syncZnode("/controller_epoch", true, zkfake.Znode{Data: []byte(strconv.Itoa(now.Epoch)), Version: int32(now.Epoch)})
+	t.syncZnode("/migration", now.Migration.Present, migrationZnode(now.Migration))
 	for name, settings := range now.Dynamic {
-		t.place("/config/brokers/"+name, true, zkfake.Znode{Data: text(map[string]any{"version": 1, "config": settings})})
+		t.syncZnode("/config/brokers/"+name, true, zkfake.Znode{Data: toJSON(map[string]any{"version": 1, "config": settings})})
 	}
 	t.register(now.Registered)
 	now.Topics.Since(t.topics, t.difference())
 	t.topics = now.Topics
 }
 
-// place writes a znode where it is not as it was placed last.
-func (t *tree) place(path string, present bool, n zkfake.Znode) {
-	was, there := t.placed[path]
+// syncZnode writes or removes a znode if it differs from its last written state.
+func (t *tree) syncZnode(path string, present bool, n zkfake.Znode) {
+	was, exists := t.placed[path]
 	switch {
-	case !present && there:
+	case !present && exists:
 		t.server.Remove(path)
 		delete(t.placed, path)
-	case present && (!there || string(was.Data) != string(n.Data) || was.Version != n.Version || was.Owner != n.Owner):
-		if there && was.Owner != n.Owner {
+	case present && (!exists || string(was.Data) != string(n.Data) || was.Version != n.Version || was.Owner != n.Owner):
+		if exists && was.Owner != n.Owner {
 			t.server.Remove(path)
 		}
 		t.server.Place(path, n)
@@ -91,18 +91,18 @@ func (t *tree) place(path string, present bool, n zkfake.Znode) {
 	}
 }
 
-// Wrote lets the cluster know what a client changed of a migration's own znodes.
+// Wrote applies a client's changes of /controller, /migration and /controller_epoch to the cluster.
 func (t *tree) Wrote(paths []string) {
 	for _, path := range paths {
-		data, there := t.server.Data(path)
+		data, exists := t.server.Data(path)
 		switch {
-		case path == "/controller" && !there:
+		case path == "/controller" && !exists:
 			delete(t.placed, path)
 			t.c.Release()
-		case path == "/migration" && !there:
+		case path == "/migration" && !exists:
 			delete(t.placed, path)
 			t.c.Forget()
-		case path == "/controller_epoch" && there:
+		case path == "/controller_epoch" && exists:
 			if epoch, err := strconv.Atoi(string(data)); err == nil {
 				delete(t.placed, path)
 				t.c.Raise(epoch)
@@ -117,8 +117,8 @@ func (t *tree) register(list []facts.Registration) {
 			continue
 		}
 		t.ids[r.ID] = r.Czxid
-		host, port := t.at(r.ID)
-		t.server.Place(fmt.Sprintf("/brokers/ids/%d", r.ID), zkfake.Znode{Czxid: r.Czxid, Owner: someSession, Data: text(map[string]any{
+		host, port := t.address(r.ID)
+		t.server.Place(fmt.Sprintf("/brokers/ids/%d", r.ID), zkfake.Znode{Czxid: r.Czxid, Owner: brokerSession, Data: toJSON(map[string]any{
 			"version": 5, "host": host, "port": port, "rack": r.Rack, "jmx_port": -1, "features": map[string]any{},
 			"endpoints":                      []string{fmt.Sprintf("PLAINTEXT://%s:%d", host, port)},
 			"listener_security_protocol_map": map[string]string{"PLAINTEXT": "PLAINTEXT"}})})
@@ -145,46 +145,46 @@ func (t *tree) difference() simcluster.Difference {
 			for i, p := range partitions {
 				replicas[strconv.Itoa(i)] = p.Replicas
 			}
-			t.server.Place("/brokers/topics/"+topic, zkfake.Znode{Data: text(map[string]any{"version": 3, "topic_id": id, "partitions": replicas,
+			t.server.Place("/brokers/topics/"+topic, zkfake.Znode{Data: toJSON(map[string]any{"version": 3, "topic_id": id, "partitions": replicas,
 				"adding_replicas": map[string]any{}, "removing_replicas": map[string]any{}})})
 			t.configure(topic, configs)
 		},
 		Partition: func(topic string, number int, p simcluster.StoredPartition) {
-			isr, _ := json.Marshal(p.ISR) // numbers
+			isr, _ := json.Marshal(p.ISR) // cannot fail for integers
 			t.server.Place("/brokers/topics/"+topic+"/partitions/"+strconv.Itoa(number)+"/state", zkfake.Znode{Version: p.Changes,
 				Data: fmt.Appendf(nil, `{"controller_epoch":%d,"leader":%d,"version":1,"leader_epoch":%d,"isr":%s}`, p.ControllerEpoch, p.Leader, p.LeaderEpoch, isr)})
 		},
 	}
 }
 
-// configure writes a topic's settings, and a notice for brokers where they changed.
+// configure writes a topic's configs and, if they changed, a change notification for the brokers.
 func (t *tree) configure(topic string, configs map[string]string) {
 	if configs == nil {
 		configs = map[string]string{}
 	}
-	path, now := "/config/topics/"+topic, text(map[string]any{"version": 1, "config": configs})
-	was, there := t.server.Data(path)
+	path, now := "/config/topics/"+topic, toJSON(map[string]any{"version": 1, "config": configs})
+	was, exists := t.server.Data(path)
 	t.server.Place(path, zkfake.Znode{Data: now})
-	if there && string(was) != string(now) {
-		t.notices++
-		t.server.Put(fmt.Sprintf("/config/changes/config_change_%010d", t.notices), text(map[string]any{"version": 2, "entity_path": "topics/" + topic}))
+	if exists && string(was) != string(now) {
+		t.notifications++
+		t.server.Put(fmt.Sprintf("/config/changes/config_change_%010d", t.notifications), toJSON(map[string]any{"version": 2, "entity_path": "topics/" + topic}))
 	}
 }
 
-func holder(h facts.Holder) zkfake.Znode {
+func controllerZnode(h facts.Holder) zkfake.Znode {
 	n := zkfake.Znode{}
 	if h.Ephemeral {
-		n.Owner = someSession
+		n.Owner = brokerSession
 	}
 	epoch := int32(-1)
 	if h.KRaftEpoch != nil {
 		epoch = *h.KRaftEpoch
 	}
-	n.Data = text(map[string]any{"version": 2, "brokerid": h.ID, "timestamp": "1", "kraftControllerEpoch": epoch})
+	n.Data = toJSON(map[string]any{"version": 2, "brokerid": h.ID, "timestamp": "1", "kraftControllerEpoch": epoch})
 	return n
 }
 
-func migration(m facts.MigrationZnode) zkfake.Znode {
+func migrationZnode(m facts.MigrationZnode) zkfake.Znode {
 	controller, epoch, offset := int32(-1), int32(-1), int64(-1)
 	if m.ControllerID != nil {
 		controller, epoch = *m.ControllerID, *m.ControllerEpoch
@@ -192,12 +192,12 @@ func migration(m facts.MigrationZnode) zkfake.Znode {
 	if m.Offset != nil {
 		offset = *m.Offset
 	}
-	return zkfake.Znode{Version: m.Version, Data: text(map[string]any{"version": 0, "kraft_controller_id": controller,
+	return zkfake.Znode{Version: m.Version, Data: toJSON(map[string]any{"version": 0, "kraft_controller_id": controller,
 		"kraft_controller_epoch": epoch, "kraft_metadata_offset": offset, "kraft_metadata_epoch": *cmp.Or(m.OffsetEpoch, &epoch)})}
 }
 
-// text is JSON of values that always have one.
-func text(v any) []byte {
+// toJSON encodes a value that cannot fail to marshal.
+func toJSON(v any) []byte {
 	data, _ := json.Marshal(v)
 	return data
 }

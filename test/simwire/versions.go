@@ -8,14 +8,14 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// Requests by Kafka's numbers.
+// The API key and highest version of ApiVersions.
 const (
 	apiVersions       = 18
 	newestApiVersions = 4 // in 3.9
 )
 
-// versionsOf is a node's answer to ApiVersions, made of what the cluster says of it.
-func versionsOf(req *kmsg.ApiVersionsRequest, api facts.API, served map[int16]int16) body {
+// apiVersionsResponse builds a node's ApiVersions response from its simulated state.
+func apiVersionsResponse(req *kmsg.ApiVersionsRequest, api facts.API, served map[int16]int16) body {
 	resp := req.ResponseKind().(*kmsg.ApiVersionsResponse)
 	if req.Version > newestApiVersions {
 		resp.Version, resp.ErrorCode = 0, kerr.UnsupportedVersion.Code
@@ -32,31 +32,31 @@ func versionsOf(req *kmsg.ApiVersionsRequest, api facts.API, served map[int16]in
 		feature.Name, feature.MaxVersionLevel, feature.MinVersionLevel = "metadata.version", *api.MetadataVersion, 1
 		resp.FinalizedFeatures, resp.FinalizedFeaturesEpoch = append(resp.FinalizedFeatures, feature), 1
 	}
-	return encoded(resp)
+	return encodeResponse(resp)
 }
 
-// Only brokers of a mode serve these.
+// APIs that brokers serve in only one mode.
 var (
-	ofZooKeeper = []int16{4, 5, 6, 7} // LeaderAndIsr, StopReplica, UpdateMetadata, ControlledShutdown
-	ofKRaft     = map[int16]int16{55: 2, 64: 0}
+	zooKeeperOnlyAPIs = []int16{4, 5, 6, 7} // LeaderAndIsr, StopReplica, UpdateMetadata, ControlledShutdown
+	kraftOnlyAPIs     = map[int16]int16{55: 2, 64: 0}
 )
 
-// brokerServes is what a broker of 3.9 serves, by its mode.
-func brokerServes(kraft bool) map[int16]int16 {
+// brokerAPIs returns the APIs that a 3.9 broker serves in its mode.
+func brokerAPIs(kraft bool) map[int16]int16 {
 	out := map[int16]int16{}
 	kversion.V3_9_0().EachMaxKeyVersion(func(key, newest int16) { out[key] = newest })
 	if kraft {
-		for _, key := range ofZooKeeper {
+		for _, key := range zooKeeperOnlyAPIs {
 			delete(out, key)
 		}
-		for key, newest := range ofKRaft {
+		for key, newest := range kraftOnlyAPIs {
 			out[key] = newest
 		}
 	}
 	return out
 }
 
-// controllerServes is what we ask of a controller.
-func controllerServes() map[int16]int16 {
+// controllerAPIs returns the controller APIs that migrator uses.
+func controllerAPIs() map[int16]int16 {
 	return map[int16]int16{1: 17, apiVersions: newestApiVersions, 55: 2, 59: 1, 60: 1}
 }

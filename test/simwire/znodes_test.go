@@ -11,8 +11,8 @@ import (
 	"migrator/internal/zkread"
 )
 
-// session is one that may write, with the lock of the driver.
-func session(t *testing.T, connection string) *execute.ZNodes {
+// openLockedSession opens a writable ZooKeeper session that holds migrator's lock.
+func openLockedSession(t *testing.T, connection string) *execute.ZNodes {
 	t.Helper()
 	z, err := execute.OpenZNodes(connection, 10*time.Second, zkread.Login{}, "store")
 	if err != nil {
@@ -28,10 +28,10 @@ func session(t *testing.T, connection string) *execute.ZNodes {
 	return z
 }
 
-func TestTheTransactionOfAWayBackGivesTheClusterToItsBrokers(t *testing.T) {
-	c, m := served(t, simcluster.Options{})
-	dualWrite(t, c)
-	z := session(t, m.ZooKeeper.Connect)
+func TestRevertTransaction_ReturnsControlToTheBrokers(t *testing.T) {
+	c, m := serveCluster(t, simcluster.Options{})
+	advanceToDualWrite(t, c)
+	z := openLockedSession(t, m.ZooKeeper.Connect)
 	reader, err := connect.Reader(m.ZooKeeper, 10*time.Second)
 	if err != nil {
 		t.Fatal(err)

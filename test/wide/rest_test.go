@@ -13,33 +13,33 @@ import (
 	"migrator/internal/server/service"
 )
 
-// At rest migrator asks a cluster at most so often a second, however large it is.
-// What its metadata writes make brokers ask is measured on real ones, in test/lab.
+// Limits for an idle migration, in requests per second, regardless of cluster size. test/lab uses
+// real brokers to measure the requests that migrator's metadata writes cause indirectly.
 const (
-	mostAtZooKeeper = 20
-	mostAtBroker    = 5
+	maxZooKeeperRate = 20
+	maxBrokerRate    = 5
 )
 
-func TestALargeClusterAtRestIsAskedSeldom(t *testing.T) {
+func TestLargeCluster_LimitsIdleRequestRate(t *testing.T) {
 	if os.Getenv("MIGRATOR_NIGHTLY") == "" {
 		t.Skip("runs in `make nightly`, or with MIGRATOR_NIGHTLY=1")
 	}
 	for _, phase := range []cluster.Phase{cluster.Initial, cluster.Load, cluster.DualWrite} {
 		t.Run(string(phase), func(t *testing.T) {
-			_, front, m := stand(t, 60, 4, 200)
-			rehearsed(t, m, phase, false)
-			m.Gates.PollInterval, m.Gates.GoodPolls = 2*time.Second, 3 // as migrations.yaml has them
-			zooKeeper, brokers := atRest(t, m, front.Asked)
+			_, front, m := startCluster(t, 60, 4, 200)
+			runRehearsal(t, m, phase, false)
+			m.Gates.PollInterval, m.Gates.GoodPolls = 2*time.Second, 3 // the defaults of migrations.yaml
+			zooKeeper, brokers := measureIdleRates(t, m, front.Asked)
 			t.Logf("60 brokers, requests a second: %.1f at ZooKeeper, %.1f at the busiest node", zooKeeper, brokers)
-			if zooKeeper > mostAtZooKeeper || brokers > mostAtBroker {
-				t.Errorf("want at most %d at ZooKeeper and %d at a node", mostAtZooKeeper, mostAtBroker)
+			if zooKeeper > maxZooKeeperRate || brokers > maxBrokerRate {
+				t.Errorf("want at most %d at ZooKeeper and %d at a node", maxZooKeeperRate, maxBrokerRate)
 			}
 		})
 	}
 }
 
-// atRest counts what a service asks a second that waits for a person.
-func atRest(t *testing.T, m config.Migration, asked func() (int, map[int32]int)) (zooKeeper, busiest float64) {
+// measureIdleRates returns the requests per second of a service that is waiting for approval.
+func measureIdleRates(t *testing.T, m config.Migration, requestCounts func() (int, map[int32]int)) (zooKeeper, busiest float64) {
 	t.Helper()
 	s, err := service.Open(service.Options{File: config.File{Migrations: []config.Migration{m}}, DataDir: t.TempDir(), Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
@@ -49,10 +49,10 @@ func atRest(t *testing.T, m config.Migration, asked func() (int, map[int32]int))
 	ended := make(chan error, 1)
 	go func() { ended <- s.Run(ctx, nil) }()
 	const span = time.Minute
-	time.Sleep(20 * time.Second) // the first readings end
-	before, nodes := asked()
-	time.Sleep(span) // what is measured
-	now, later := asked()
+	time.Sleep(20 * time.Second) // let the initial reads finish
+	before, nodes := requestCounts()
+	time.Sleep(span) // measurement window
+	now, later := requestCounts()
 	cancel()
 	if err := <-ended; err != nil && !errors.Is(err, context.Canceled) {
 		t.Fatal(err)

@@ -1,6 +1,5 @@
-// Package wide takes a large simulated cluster through the real service: its
-// readers, its executor and its own client meet sockets, files and commands, as
-// many as a large cluster has.
+// Package wide migrates a large simulated cluster with the real service. Its readers, executor and
+// canary use as many sockets, files and commands as they would on a real cluster of that size.
 package wide
 
 import (
@@ -17,9 +16,9 @@ import (
 	"migrator/test/simwire"
 )
 
-// stand makes a cluster of so many brokers in racks, with topics of a hundred
-// partitions, and describes it as migrations.yaml would.
-func stand(t testing.TB, brokers, racks, topics int) (*simcluster.Cluster, *simwire.Front, config.Migration) {
+// startCluster starts a cluster with 100 partitions per topic and returns it with its
+// configuration.
+func startCluster(t testing.TB, brokers, racks, topics int) (*simcluster.Cluster, *simwire.Front, config.Migration) {
 	t.Helper()
 	o := simcluster.Options{Name: "wide", Brokers: brokers, ByRack: true, Racks: racks, Soak: time.Second, Seed: 1, Speed: 20}
 	for i := range topics {
@@ -50,18 +49,18 @@ func stand(t testing.TB, brokers, racks, topics int) (*simcluster.Cluster, *simw
 	return c, front, m
 }
 
-// rehearsed drives the service through its API up to a phase, and perhaps back.
-func rehearsed(t *testing.T, m config.Migration, to cluster.Phase, back bool) {
+// runRehearsal drives the service to a phase through its API, and optionally reverts.
+func runRehearsal(t *testing.T, m config.Migration, to cluster.Phase, revert bool) {
 	t.Helper()
 	o := rehearse.Existing{File: config.File{Path: "migrations.yaml", Migrations: []config.Migration{m}}, Name: m.Name,
-		Out: filepath.Join(t.TempDir(), "out"), To: to, Revert: back, Patience: 5 * time.Minute, Stderr: t.Output()}
+		Out: filepath.Join(t.TempDir(), "out"), To: to, Revert: revert, Patience: 5 * time.Minute, Stderr: t.Output()}
 	if r, err := o.Rehearse(t.Context()); err != nil || r.Result != rehearse.Green {
-		t.Fatalf("up to %s, back %t: %s: %v", to, back, r.Result, err)
+		t.Fatalf("up to %s, back %t: %s: %v", to, revert, r.Result, err)
 	}
 }
 
-// stands compares how all of the cluster stands with what is wanted.
-func stands(t *testing.T, c *simcluster.Cluster, mode cluster.Mode, topics int) simcluster.End {
+// checkCluster verifies the brokers' mode, the topics, replication and the simulator's invariants.
+func checkCluster(t *testing.T, c *simcluster.Cluster, mode cluster.Mode, topics int) simcluster.End {
 	t.Helper()
 	end := c.End()
 	brokers, _ := c.NodeIDs()
@@ -79,26 +78,27 @@ func stands(t *testing.T, c *simcluster.Cluster, mode cluster.Mode, topics int) 
 	return end
 }
 
-func TestAWideClusterGoesThereAndBackAndToTheEnd(t *testing.T) {
+func TestLargeCluster_MigrateRevertAndFinalize(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes minutes")
 	}
-	journey(t, 60, 4, 200)
+	migrateRevertAndFinalize(t, 60, 4, 200)
 }
 
-// journey is the way to dual-write with both drills, back, and forward to the end.
-func journey(t *testing.T, brokers, racks, topics int) {
-	c, _, m := stand(t, brokers, racks, topics)
+// migrateRevertAndFinalize migrates to dual-write with both drills, reverts, and then completes the
+// migration.
+func migrateRevertAndFinalize(t *testing.T, brokers, racks, topics int) {
+	c, _, m := startCluster(t, brokers, racks, topics)
 	before := c.End()
-	rehearsed(t, m, cluster.DualWrite, true)
-	back := stands(t, c, cluster.ZK, topics+1) // and that of our client
+	runRehearsal(t, m, cluster.DualWrite, true)
+	reverted := checkCluster(t, c, cluster.ZK, topics+1) // including the canary topic
 	for id, file := range before.Files {
-		if back.Files[id] != file {
+		if reverted.Files[id] != file {
 			t.Errorf("the way back left broker %d another file than it had", id)
 		}
 	}
-	rehearsed(t, m, cluster.Finalize, false)
-	if end := stands(t, c, cluster.KRaft, topics); end.State != cluster.StatePostMigration {
+	runRehearsal(t, m, cluster.Finalize, false)
+	if end := checkCluster(t, c, cluster.KRaft, topics); end.State != cluster.StatePostMigration {
 		t.Errorf("the migration ended in state %s", end.State)
 	}
 }

@@ -10,33 +10,33 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-func TestEveryPhaseHasItsRowAndThePlanOfItsName(t *testing.T) {
+func TestPhases_EachHasAnEntryAndAPlan(t *testing.T) {
 	var got []cluster.Phase
-	var walls []cluster.Phase
-	for _, row := range Phases() {
-		got = append(got, row.Phase)
-		if row.Where == "" || row.Rest == "" || len(row.Done) == 0 {
-			t.Errorf("phase %s says nothing of where it is or whether one may rest, or is left without a gate", row.Phase)
+	var irreversible []cluster.Phase
+	for _, entry := range Phases() {
+		got = append(got, entry.Phase)
+		if entry.Where == "" || entry.Rest == "" || len(entry.Done) == 0 {
+			t.Errorf("phase %s says nothing of where it is or whether one may rest, or is left without a gate", entry.Phase)
 		}
-		if p, ok := To(row.Phase); !ok || p.To != row.Phase || p.OnDemand {
-			t.Errorf("no plan leads into %s", row.Phase)
+		if p, ok := To(entry.Phase); !ok || p.To != entry.Phase || p.OnDemand {
+			t.Errorf("no plan leads into %s", entry.Phase)
 		}
-		none, final := strings.HasPrefix(row.WayBack, "none"), strings.Contains(row.WayBack, "point of no return")
+		none, final := strings.HasPrefix(entry.WayBack, "none"), strings.Contains(entry.WayBack, "point of no return")
 		if none && final {
-			walls = append(walls, row.Phase)
-		} else if row.WayBack == "" || none || final {
-			t.Errorf("phase %s has no way back before the point of no return", row.Phase)
+			irreversible = append(irreversible, entry.Phase)
+		} else if entry.WayBack == "" || none || final {
+			t.Errorf("phase %s has no way back before the point of no return", entry.Phase)
 		}
 	}
 	if !slices.Equal(got, cluster.Phases()) {
 		t.Errorf("rows %v, want %v", got, cluster.Phases())
 	}
-	if !slices.Equal(walls, []cluster.Phase{cluster.Finalize}) {
-		t.Errorf("points of no return %v, want finalize alone", walls)
+	if !slices.Equal(irreversible, []cluster.Phase{cluster.Finalize}) {
+		t.Errorf("points of no return %v, want finalize alone", irreversible)
 	}
 }
 
-func TestEveryPlanSaysHowItIsTakenBack(t *testing.T) {
+func TestPlans_EachDescribesItsRevert(t *testing.T) {
 	for _, p := range All() {
 		if p.Name == "" || p.Work == "" || len(p.Steps) == 0 {
 			t.Errorf("plan %q says not what it does", p.Name)
@@ -59,8 +59,8 @@ func TestEveryPlanSaysHowItIsTakenBack(t *testing.T) {
 	}
 }
 
-// Clients that wait hold what goes forward; a way back may be what they wait for.
-func TestClientsThatWaitHoldEveryRollForwardAndNoWayBack(t *testing.T) {
+// Stalled clients block forward restarts but never a revert, because the revert may fix them.
+func TestPlans_ClientsServedGatesOnlyForwardRestarts(t *testing.T) {
 	for _, p := range All() {
 		for _, s := range p.Steps {
 			if s.Kind == plan.Roll && slices.Contains(s.Before, gates.ClientsServed) == p.Reverts() {

@@ -11,9 +11,9 @@ import (
 func Join(mode cluster.Mode, serving bool) plan.Step {
 	before := []string{gates.BatchFile, gates.QuorumFormed, gates.Ensemble}
 	if serving {
-		before = and(before, gates.NoOtherDown, gates.ISRWithout, gates.ISRFull, gates.SettingsKnown, gates.OwnCommand)
+		before = concat(before, gates.NoOtherDown, gates.ISRWithout, gates.ISRFull, gates.SettingsKnown, gates.OwnCommand)
 	} else {
-		before = and(before, gates.BrokerGone, gates.NotInISR) // it may serve clients although migrator gets no answer
+		before = concat(before, gates.BrokerGone, gates.NotInISR) // it may serve clients although migrator gets no answer
 	}
 	return roll("join", cluster.Broker, mode, plan.NoRule, before, "move its replicas away, and remove it with `migrator node remove`").Step
 }
@@ -22,6 +22,6 @@ func Join(mode cluster.Mode, serving bool) plan.Step {
 func Leave() (stop, unregister plan.Step) {
 	const undo = "add the broker again with `migrator node add`"
 	before := []string{gates.NoReplicas, gates.QuorumFormed, gates.StateMigration}
-	return plan.Step{ID: "leave", Kind: plan.Membership, Before: and(before, gates.NoOtherDown), Done: []string{gates.BrokerGone}, Undo: undo},
-		plan.Step{ID: "unregister", Kind: plan.Membership, Before: and(before, gates.BrokerGone), Done: []string{gates.Unregistered}, Undo: undo}
+	return plan.Step{ID: "leave", Kind: plan.Membership, Before: concat(before, gates.NoOtherDown), Done: []string{gates.BrokerGone}, Undo: undo},
+		plan.Step{ID: "unregister", Kind: plan.Membership, Before: concat(before, gates.BrokerGone), Done: []string{gates.Unregistered}, Undo: undo}
 }

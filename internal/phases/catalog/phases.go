@@ -7,13 +7,13 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// Phase is where a cluster is.
+// Phase describes one phase of the migration.
 type Phase struct {
 	Phase   cluster.Phase
-	Where   string   // in words
-	Done    []string // gates for leaving it
+	Where   string   // description of the cluster's state
+	Done    []string // gates that must pass to leave the phase
 	WayBack string
-	Rest    string // whether a person may rest here
+	Rest    string // whether the cluster may stay in this phase
 }
 
 // Phases lists the phases in order.
@@ -51,7 +51,7 @@ func Phases() []Phase {
 	}}
 }
 
-// At finds the row of a phase; ok is false for a name that is no phase.
+// At returns the entry for a phase, or false if the phase does not exist.
 func At(p cluster.Phase) (Phase, bool) {
 	all := Phases()
 	i := slices.IndexFunc(all, func(r Phase) bool { return r.Phase == p })
@@ -61,7 +61,7 @@ func At(p cluster.Phase) (Phase, bool) {
 	return all[i], true
 }
 
-// Next is the phase after p; ok is false after the last.
+// Next returns the phase after p, or false if there is none.
 func Next(p cluster.Phase) (cluster.Phase, bool) {
 	all := cluster.Phases()
 	i := slices.Index(all, p)
@@ -71,8 +71,8 @@ func Next(p cluster.Phase) (cluster.Phase, bool) {
 	return all[i+1], true
 }
 
-// RevertTo is the way back to a phase. Where none leads it has no steps and no name;
-// why not, revert.Choose says.
+// RevertTo returns the plan that reverts to a phase. If there is none, the result has no name and
+// no steps, and revert.Choose reports the reason.
 func RevertTo(p cluster.Phase) Plan {
 	back, ok := Named("back-to-" + string(p))
 	if !ok {
@@ -81,6 +81,6 @@ func RevertTo(p cluster.Phase) Plan {
 	return back
 }
 
-// To is the plan that leads into a phase, or is the work of the first one: the one
-// that has its name.
+// To returns the plan named after a phase. That plan leads into the phase or, for initial, runs
+// within it.
 func To(p cluster.Phase) (Plan, bool) { return Named(string(p)) }

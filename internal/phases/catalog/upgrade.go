@@ -20,23 +20,23 @@ const (
 	BackFromUpgrade  = "back-from-upgrade"
 )
 
-// Gates that their rows and steps share.
+// Gate lists that the upgrade plans and their steps share.
 var (
-	beforeMigration = and(healthy, gates.BrokersZK, gates.HolderBroker, gates.Preflight, gates.PreflightUse, gates.ControllersOff)
+	beforeMigration = concat(healthy, gates.BrokersZK, gates.HolderBroker, gates.Preflight, gates.PreflightUse, gates.ControllersOff)
 	afterMigration  = []string{gates.ClusterID, gates.OneDriver, gates.Inventory, gates.NoOffline, gates.NoReassign, gates.AllKRaft, gates.QuorumFormed, gates.PostMigration}
-	onZooKeeper     = and(beforeBroker, gates.HolderBroker, gates.Ensemble)
-	beforeVoter     = and(beforeRestart, gates.ClientsServed, gates.QuorumFormed, gates.QuorumHeadroom)
+	onZooKeeper     = concat(beforeBroker, gates.HolderBroker, gates.Ensemble)
+	beforeVoter     = concat(beforeRestart, gates.ClientsServed, gates.QuorumFormed, gates.QuorumHeadroom)
 )
 
 const undoSoftware = "`migrator revert --to software` stops the node, reinstalls the previous Kafka version, and starts it"
 
-// Their steps.
+// Upgrade steps.
 var (
 	findSoftware = Step{Step: plan.Step{ID: FindSoftware, Kind: plan.Check, Undo: "nothing to undo: this step only checks"}}
 
-	ontoBridge    = editing(configgen.PinProtocol, roll("roll", cluster.Broker, cluster.ZK, plan.ZooKeeperCtlLast, and(onZooKeeper, gates.ClientsServed), undoSoftware))
-	offBridge     = roll("back", cluster.Broker, cluster.ZK, plan.ZooKeeperCtlLast, onZooKeeper, "run the plan software again")
-	raiseProtocol = editing(configgen.RaiseProtocol, roll("roll", cluster.Broker, cluster.ZK, plan.ZooKeeperCtlLast, and(onZooKeeper, gates.ClientsServed),
+	upgradeToBridge     = withEdit(configgen.PinProtocol, roll("roll", cluster.Broker, cluster.ZK, plan.ZooKeeperCtlLast, concat(onZooKeeper, gates.ClientsServed), undoSoftware))
+	downgradeFromBridge = roll("back", cluster.Broker, cluster.ZK, plan.ZooKeeperCtlLast, onZooKeeper, "run the plan software again")
+	raiseProtocol       = withEdit(configgen.RaiseProtocol, roll("roll", cluster.Broker, cluster.ZK, plan.ZooKeeperCtlLast, concat(onZooKeeper, gates.ClientsServed),
 		"none: Kafka cannot lower inter.broker.protocol.version"))
 
 	watchClients = Step{Step: plan.Step{ID: "watch-clients", Kind: plan.Watch, Done: []string{gates.NoOldClients},
@@ -45,18 +45,19 @@ var (
 	restoreLogger = Step{Step: plan.Step{ID: RestoreLogger, Kind: plan.Check, Sentence: "restore the level of kafka.request.logger on every broker",
 		Actions: []plan.Action{{ID: "restore-log-levels", Kind: plan.RestoreLogLevels}}, Undo: nothingToUndo}}
 
-	controllersOnto4 = editing(configgen.ForKafka4, roll("roll", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast, and(beforeVoter, gates.TakenBy4), undoSoftware))
-	brokersOnto4     = editing(configgen.ForKafka4, roll("roll", cluster.Broker, cluster.KRaft, plan.NoRule, and(beforeBroker, gates.ClientsServed, gates.QuorumHeadroom, gates.TakenBy4), undoSoftware))
-	// settle parts two rolls: batches that stand side by side may overtake each other.
+	upgradeControllers = withEdit(configgen.ForKafka4, roll("roll", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast, concat(beforeVoter, gates.TakenBy4), undoSoftware))
+	upgradeBrokers     = withEdit(configgen.ForKafka4, roll("roll", cluster.Broker, cluster.KRaft, plan.NoRule, concat(beforeBroker, gates.ClientsServed, gates.QuorumHeadroom, gates.TakenBy4), undoSoftware))
+	// settle separates two rolling restarts, because adjacent batches may be reordered.
 	settle = Step{Step: plan.Step{ID: "settle", Kind: plan.Check, Sentence: "check that every partition has a leader before the nodes of the other role restart",
 		Done: []string{gates.NoOffline}, Undo: nothingToUndo}}
-	brokersOff4 = roll("back", cluster.Broker, cluster.KRaft, plan.NoRule, and(beforeBroker, gates.QuorumHeadroom), "run the plan upgrade again")
-	// The quorum need not be whole: the controller that died of its new software goes first.
-	controllersOff4 = roll("back", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast, and(beforeRestart, gates.QuorumHeadroom), "run the plan upgrade again")
+	downgradeBrokers = roll("back", cluster.Broker, cluster.KRaft, plan.NoRule, concat(beforeBroker, gates.QuorumHeadroom), "run the plan upgrade again")
+	// This step tolerates a missing voter: a controller that crashed on the new Kafka version
+	// restarts first.
+	downgradeControllers = roll("back", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast, concat(beforeRestart, gates.QuorumHeadroom), "run the plan upgrade again")
 
-	raise = Step{Step: plan.Step{ID: "raise", Kind: plan.Raise, Before: []string{gates.QuorumFormed, gates.NoOtherDown},
+	raiseFeatures = Step{Step: plan.Step{ID: "raise", Kind: plan.Raise, Before: []string{gates.QuorumFormed, gates.NoOtherDown},
 		Done: []string{gates.FeaturesRaised, gates.QuorumFormed, gates.AllKRaft, gates.NoOffline}, Undo: "none: Kafka cannot lower a feature level"}}
-	controllersFindQuorum = editing(configgen.FindQuorum, roll("roll", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast, beforeVoter, "stop the controller, restore its saved properties file, and start it; the quorum stays dynamic"))
+	controllersFindQuorum = withEdit(configgen.FindQuorum, roll("roll", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast, beforeVoter, "stop the controller, restore its saved properties file, and start it; the quorum stays dynamic"))
 	brokersFindQuorum     = Step{Role: cluster.Broker, Edit: configgen.FindQuorum, Step: plan.Step{ID: "broker-files", Kind: plan.Edit,
 		Sentence: "write the quorum's bootstrap servers to the brokers' properties files; the change takes effect at each broker's next restart", Done: []string{gates.BatchFile}, Undo: "restore the saved properties files"}}
 
@@ -68,19 +69,19 @@ var (
 		Done: []string{gates.ZooKeeperOff, gates.QuorumFormed, gates.AllKRaft, gates.NoOffline}, Undo: "start the ZooKeeper servers manually; their data is kept"}}
 )
 
-// Steps that a cluster may not need, by their ids.
+// IDs of the steps that a cluster may not need.
 const (
 	FindSoftware  = "find-software"
 	LastBackup    = "last-backup"
 	RestoreLogger = "restore-logger"
 )
 
-func editing(edit configgen.Edit, s Step) Step {
+func withEdit(edit configgen.Edit, s Step) Step {
 	s.Edit = edit
 	return s
 }
 
-// Downgrade is the way back to the former software of a cluster in this phase.
+// Downgrade returns the plan that reverts a cluster in this phase to its previous Kafka version.
 func Downgrade(at cluster.Phase) Plan {
 	name := BackFromSoftware
 	if at == cluster.Finalize {
@@ -90,7 +91,8 @@ func Downgrade(at cluster.Phase) Plan {
 	return back
 }
 
-// Elsewhere is what people still have to change when ZooKeeper is gone.
+// Elsewhere lists the changes that operators must make to other systems after ZooKeeper is
+// decommissioned.
 func Elsewhere() []string {
 	return []string{
 		"Tools that read znodes (Cruise Control, Burrow, CMAK, lag exporters) must be configured with broker addresses instead.",

@@ -12,12 +12,13 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// EffectiveConfig is what the brokers of a batch said before their restart that they run
-// with. A batch can be a rack of hundreds: what many have alike stands there once.
+// EffectiveConfig records the configs that the brokers of a batch reported before their restart. A
+// batch can be a rack of hundreds of brokers, so shared values are stored once.
 type EffectiveConfig struct {
-	Brokers  []int32           // who told; of any other nothing is known
-	Settings map[string][]Held // by key; what is Kafka's default is left out
-	// Rewritten are settings that count otherwise by the file that the step writes.
+	Brokers  []int32           // brokers that reported their configs; all others are unknown
+	Settings map[string][]Held // by key, without Kafka's defaults
+	// Rewritten maps each config that the step's new properties files change to the affected
+	// brokers.
 	Rewritten map[string][]int32 `json:",omitempty"`
 }
 
@@ -26,11 +27,11 @@ type Held struct {
 	Value   string
 	Dynamic bool    `json:",omitempty"`
 	Static  bool    `json:",omitempty"` // from the properties file or the command line
-	Brokers []int32 `json:",omitempty"` // none: all that told
+	Brokers []int32 `json:",omitempty"` // empty means all brokers that reported
 }
 
-// NewEffectiveConfig records what brokers run with and which settings the step's files
-// change, both by broker; nil when none told anything. Secrets are left out.
+// NewEffectiveConfig records each broker's effective configs, except secrets, and the keys that the
+// step changes in its properties file. It returns nil if no broker reported any config.
 func NewEffectiveConfig(settings map[int32][]facts.Setting, rewritten map[int32][]string) *EffectiveConfig {
 	out := EffectiveConfig{Settings: map[string][]Held{}}
 	for _, id := range slices.Sorted(maps.Keys(settings)) {
@@ -38,18 +39,18 @@ func NewEffectiveConfig(settings map[int32][]facts.Setting, rewritten map[int32]
 			continue
 		}
 		out.Brokers = append(out.Brokers, id)
-		told := newReportedConfig(settings[id])
-		for _, key := range told.notable() {
-			out.hold(key, Held{Value: told.value(key), Dynamic: told.dynamic(key), Static: told.static(key)}, id)
+		reported := newReportedConfig(settings[id])
+		for _, key := range reported.significantKeys() {
+			out.add(key, Held{Value: reported.value(key), Dynamic: reported.isDynamic(key), Static: reported.isStatic(key)}, id)
 		}
 	}
 	if len(out.Brokers) == 0 {
 		return nil
 	}
-	for _, held := range out.Settings {
-		for i, h := range held {
+	for _, values := range out.Settings {
+		for i, h := range values {
 			if len(h.Brokers) == len(out.Brokers) {
-				held[i].Brokers = nil
+				values[i].Brokers = nil
 			}
 		}
 	}
@@ -64,48 +65,48 @@ func NewEffectiveConfig(settings map[int32][]facts.Setting, rewritten map[int32]
 	return &out
 }
 
-func (f *EffectiveConfig) hold(key string, value Held, id int32) {
-	held := f.Settings[key]
-	i := slices.IndexFunc(held, func(h Held) bool {
+func (f *EffectiveConfig) add(key string, value Held, id int32) {
+	values := f.Settings[key]
+	i := slices.IndexFunc(values, func(h Held) bool {
 		return h.Value == value.Value && h.Dynamic == value.Dynamic && h.Static == value.Static
 	})
 	if i < 0 {
-		held, i = append(held, value), len(held)
+		values, i = append(values, value), len(values)
 	}
-	held[i].Brokers = append(held[i].Brokers, id)
-	f.Settings[key] = held
+	values[i].Brokers = append(values[i].Brokers, id)
+	f.Settings[key] = values
 }
 
-// of is what a broker had of a key: Kafka's default where nothing was recorded.
-func (f *EffectiveConfig) of(id int32, key string) (h Held, recorded bool) {
+// lookup returns a broker's recorded value for a key, or Kafka's default if none was recorded.
+func (f *EffectiveConfig) lookup(id int32, key string) (h Held, recorded bool) {
 	for _, h := range f.Settings[key] {
 		if len(h.Brokers) == 0 || slices.Contains(h.Brokers, id) {
 			return h, true
 		}
 	}
-	return Held{Value: brief(configgen.InEffect(func(string) (string, bool) { return "", false }, key))}, false
+	return Held{Value: abbreviateValue(configgen.InEffect(func(string) (string, bool) { return "", false }, key))}, false
 }
 
-// changed are the settings that a broker now runs with otherwise than before. It
-// is asked in each round, of hundreds of brokers: most values are simply equal.
-func (f *EffectiveConfig) changed(id int32, now []facts.Setting) []changed {
-	told := newReportedConfig(now)
-	var out []changed
+// diff returns the configs of a broker that differ from the recorded values. It runs for hundreds
+// of brokers in every poll, so it checks for equal values first.
+func (f *EffectiveConfig) diff(id int32, now []facts.Setting) []configChange {
+	reported := newReportedConfig(now)
+	var out []configChange
 	compare := func(key string) {
-		was, recorded := f.of(id, key)
-		is := told.value(key)
-		if was.Value == is || configgen.Alike(was.Value, is) || !recorded && !told.counts(key, is) || told.secret(key) {
+		was, recorded := f.lookup(id, key)
+		is := reported.value(key)
+		if was.Value == is || configgen.Alike(was.Value, is) || !recorded && !reported.isSignificant(key, is) || reported.isSecret(key) {
 			return
 		}
-		out = append(out, changed{key: key, before: was.Value, after: is, dynamic: was.Dynamic, static: was.Static || told.static(key), rewritten: slices.Contains(f.Rewritten[key], id)})
+		out = append(out, configChange{key: key, before: was.Value, after: is, dynamic: was.Dynamic, static: was.Static || reported.isStatic(key), rewritten: slices.Contains(f.Rewritten[key], id)})
 	}
-	for name := range told {
+	for name := range reported {
 		if configgen.Counted(name) == name {
 			compare(name)
 		}
 	}
 	for key := range f.Settings {
-		if _, there := told[key]; !there {
+		if _, ok := reported[key]; !ok {
 			compare(key)
 		}
 	}
@@ -113,15 +114,15 @@ func (f *EffectiveConfig) changed(id int32, now []facts.Setting) []changed {
 	return out
 }
 
-// changed is one setting with two values. dynamic: the first was a dynamic one;
-// rewritten: the step's file changes it.
-type changed struct {
+// configChange is a config's value before and after a restart. dynamic means that the old value was
+// a dynamic config, and rewritten means that the step's properties file changes it.
+type configChange struct {
 	key, before, after string
 	dynamic, rewritten bool
 	static             bool // either value is from the properties file or the command line
 }
 
-// reportedConfig is one broker's answer, by key.
+// reportedConfig is one broker's DescribeConfigs response, by key.
 type reportedConfig map[string]facts.Setting
 
 func newReportedConfig(list []facts.Setting) reportedConfig {
@@ -132,19 +133,21 @@ func newReportedConfig(list []facts.Setting) reportedConfig {
 	return out
 }
 
-func (t reportedConfig) given(key string) (string, bool) {
+func (t reportedConfig) lookup(key string) (string, bool) {
 	s, ok := t[key]
 	return s.Value, ok && !s.Null
 }
 
-func (t reportedConfig) value(key string) string { return brief(configgen.InEffect(t.given, key)) }
+func (t reportedConfig) value(key string) string {
+	return abbreviateValue(configgen.InEffect(t.lookup, key))
+}
 
-func (t reportedConfig) dynamic(key string) bool {
+func (t reportedConfig) isDynamic(key string) bool {
 	source := t[key].Source
 	return source == "dynamic-broker" || source == "dynamic-default"
 }
 
-func (t reportedConfig) static(key string) bool {
+func (t reportedConfig) isStatic(key string) bool {
 	for name, s := range t {
 		if s.Source == "static" && configgen.Counted(name) == key {
 			return true
@@ -153,21 +156,21 @@ func (t reportedConfig) static(key string) bool {
 	return false
 }
 
-// secret: Kafka does not tell it, or it looks like one.
-func (t reportedConfig) secret(key string) bool {
+// isSecret reports whether Kafka marks the config as sensitive or it looks like a secret.
+func (t reportedConfig) isSecret(key string) bool {
 	s := t[key]
 	return s.Sensitive || configgen.Told(key, s.Value) == nil
 }
 
-// maxKey bounds the names that are recorded; Kafka's own are shorter.
+// maxKey limits the length of recorded keys. Kafka's own keys are shorter.
 const maxKey = 150
 
-// notable are the keys whose value is worth a record.
-func (t reportedConfig) notable() []string {
+// significantKeys returns the keys to record, sorted.
+func (t reportedConfig) significantKeys() []string {
 	var out []string
 	for name := range t {
 		key := configgen.Counted(name)
-		if t.counts(key, configgen.InEffect(t.given, key)) && !t.secret(key) {
+		if t.isSignificant(key, configgen.InEffect(t.lookup, key)) && !t.isSecret(key) {
 			out = append(out, key)
 		}
 	}
@@ -175,10 +178,10 @@ func (t reportedConfig) notable() []string {
 	return slices.Compact(out)
 }
 
-// counts: the value is no default of Kafka's; of a vendor's keys the broker itself
-// says which nobody set. A broker's number does not count: Kafka fills in either
-// name of it from the other, and its registration proves it.
-func (t reportedConfig) counts(key, value string) bool {
+// isSignificant reports whether the value differs from Kafka's default. For a vendor's keys, it
+// relies on the source that the broker reports. broker.id and node.id are ignored, because Kafka
+// derives each from the other and the broker's registration verifies the ID.
+func (t reportedConfig) isSignificant(key, value string) bool {
 	if len(key) > maxKey || key == "broker.id" || key == "node.id" {
 		return false
 	}
@@ -186,30 +189,30 @@ func (t reportedConfig) counts(key, value string) bool {
 	return value != "" && !standard && (known || t[key].Source != "default")
 }
 
-// Of a long value its beginning and a hash are kept: enough to compare, and to
-// recognise it.
+// A long value is stored as a prefix and a hash, which is enough to recognize and compare it.
 const (
-	longValue = 80
-	shownOf   = 40
+	maxValueLength    = 80
+	valuePrefixLength = 40
 )
 
-func brief(value string) string {
-	value = strings.ToValidUTF8(value, "?") // as the journal would make it
-	if len(value) <= longValue {
+func abbreviateValue(value string) string {
+	value = strings.ToValidUTF8(value, "?") // so that the value survives a round trip through the journal
+	if len(value) <= maxValueLength {
 		return value
 	}
 	sum := sha256.Sum256([]byte(value))
-	return strings.ToValidUTF8(value[:shownOf], "") + "... sha256 " + hex.EncodeToString(sum[:8])
+	return strings.ToValidUTF8(value[:valuePrefixLength], "") + "... sha256 " + hex.EncodeToString(sum[:8])
 }
 
-// importantKeys are the settings whose loss costs records or writes, the worst first.
+// importantKeys returns the configs whose loss can delete records or fail writes, most harmful
+// first.
 func importantKeys() []string {
 	return []string{"log.retention.ms", "log.retention.bytes", "log.cleanup.policy", "min.insync.replicas", "unclean.leader.election.enable", "message.max.bytes"}
 }
 
-// byImportance puts what costs records first.
-func byImportance(a, b changed) int {
-	rank := func(c changed) int {
+// byImportance sorts the changes that can lose records first.
+func byImportance(a, b configChange) int {
+	rank := func(c configChange) int {
 		if i := slices.Index(importantKeys(), c.key); i >= 0 {
 			return i
 		}

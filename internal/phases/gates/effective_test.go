@@ -11,9 +11,9 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// tells is what a broker of Kafka answers: the key in milliseconds is null as long
-// as another unit says it.
-func tells(extra ...facts.Setting) []facts.Setting {
+// brokerConfigs returns configs as a Kafka broker reports them. The millisecond variant of a key is
+// null while the value is set in another unit.
+func brokerConfigs(extra ...facts.Setting) []facts.Setting {
 	return append([]facts.Setting{
 		{Name: "broker.id", Value: "1", Source: "static"}, {Name: "node.id", Value: "1", Source: "static"},
 		{Name: "log.retention.hours", Value: "168", Source: "default"}, {Name: "log.retention.minutes", Null: true, Source: "default"},
@@ -25,12 +25,12 @@ func retention(ms, source string) facts.Setting {
 	return facts.Setting{Name: "log.retention.ms", Value: ms, Null: ms == "", Source: source}
 }
 
-func set(name, value string) facts.Setting {
+func staticConfig(name, value string) facts.Setting {
 	return facts.Setting{Name: name, Value: value, Source: "static"}
 }
 
-// compared is broker 1 after its restart.
-func compared(before, after []facts.Setting, rewritten ...string) View {
+// restartedWithConfigs returns a view of broker 1 after its restart.
+func restartedWithConfigs(before, after []facts.Setting, rewritten ...string) View {
 	v := rolling(moment)
 	v.Step.Baseline.InForce = NewEffectiveConfig(map[int32][]facts.Setting{1: before}, map[int32][]string{1: rewritten})
 	v.Snapshot.Settings = map[int32]facts.Fact[[]facts.Setting]{1: known(after, moment)}
@@ -39,60 +39,60 @@ func compared(before, after []facts.Setting, rewritten ...string) View {
 	return v
 }
 
-func stored(v View, key, value string) View {
+func withDynamicDefault(v View, key, value string) View {
 	v.Snapshot.Dynamic = known(map[string]map[string]*string{"<default>": {key: &value}}, moment)
 	return v
 }
 
-func TestWhatARestartChangedSilentlyIsNamed(t *testing.T) {
-	forever := tells(retention("-1", "dynamic-default"))
-	byFile := tells(retention("", "default"))
+func TestSettingsInForce_ReportsUnexpectedChanges(t *testing.T) {
+	forever := brokerConfigs(retention("-1", "dynamic-default"))
+	byFile := brokerConfigs(retention("", "default"))
 	for _, tt := range []struct {
-		name string
-		view View
-		want Result
-		says string
+		name     string
+		view     View
+		want     Result
+		evidence string
 	}{
-		{"nothing changed", compared(forever, forever), Pass, "with the same configs as before"},
-		{"a dynamic setting is lost", stored(compared(forever, byFile), "log.retention.ms", "-1"), Fail,
+		{"nothing changed", restartedWithConfigs(forever, forever), Pass, "with the same configs as before"},
+		{"a dynamic setting is lost", withDynamicDefault(restartedWithConfigs(forever, byFile), "log.retention.ms", "-1"), Fail,
 			`log.retention.ms was "-1" and is "604800000" on broker 1, although /config/brokers/<default> specifies a different value`},
-		{"it is lost although the plan wrote it into the file", stored(compared(forever, byFile, "log.retention.ms"), "log.retention.ms", "-1"), Fail, "on broker 1"},
-		{"the file's line counts now instead of the dynamic setting", stored(compared(forever, tells(retention("-1", "static"))), "log.retention.ms", "-1"), Pass, ""},
-		{"a person deleted the dynamic setting meanwhile", compared(forever, byFile), Pass, "dynamic configs that were changed in the meantime: log.retention.ms"},
-		{"a person set one meanwhile", stored(compared(byFile, forever), "log.retention.ms", "-1"), Pass, "changed in the meantime"},
-		{"the same time in another unit", compared(tells(retention("604800000", "static")), byFile), Pass, "with the same configs as before"},
-		{"the plan's file changes it", compared(tells(), tells(set("process.roles", "broker")), "process.roles"), Pass, "with the same configs as before"},
-		{"a setting of the file is lost", compared(tells(set("min.insync.replicas", "2")), tells(set("min.insync.replicas", "1"))), Fail, `min.insync.replicas was "2" and is "1"`},
-		{"a setting that nobody had", compared(tells(), tells(set("unclean.leader.election.enable", "true"))), Fail, `unclean.leader.election.enable was "false" and is "true"`},
-		{"another spelling", compared(tells(), tells(set("log.dirs", "/d1, /d2"))), Pass, ""},
-		{"nothing was told before", compared(nil, forever), Pass, "were not recorded before its restart"},
-		{"it tells nothing now", compared(forever, nil), Unknown, "broker 1 returned no configs"},
+		{"it is lost although the plan wrote it into the file", withDynamicDefault(restartedWithConfigs(forever, byFile, "log.retention.ms"), "log.retention.ms", "-1"), Fail, "on broker 1"},
+		{"the file's line counts now instead of the dynamic setting", withDynamicDefault(restartedWithConfigs(forever, brokerConfigs(retention("-1", "static"))), "log.retention.ms", "-1"), Pass, ""},
+		{"a person deleted the dynamic setting meanwhile", restartedWithConfigs(forever, byFile), Pass, "dynamic configs that were changed in the meantime: log.retention.ms"},
+		{"a person set one meanwhile", withDynamicDefault(restartedWithConfigs(byFile, forever), "log.retention.ms", "-1"), Pass, "changed in the meantime"},
+		{"the same time in another unit", restartedWithConfigs(brokerConfigs(retention("604800000", "static")), byFile), Pass, "with the same configs as before"},
+		{"the plan's file changes it", restartedWithConfigs(brokerConfigs(), brokerConfigs(staticConfig("process.roles", "broker")), "process.roles"), Pass, "with the same configs as before"},
+		{"a setting of the file is lost", restartedWithConfigs(brokerConfigs(staticConfig("min.insync.replicas", "2")), brokerConfigs(staticConfig("min.insync.replicas", "1"))), Fail, `min.insync.replicas was "2" and is "1"`},
+		{"a setting that nobody had", restartedWithConfigs(brokerConfigs(), brokerConfigs(staticConfig("unclean.leader.election.enable", "true"))), Fail, `unclean.leader.election.enable was "false" and is "true"`},
+		{"another spelling", restartedWithConfigs(brokerConfigs(), brokerConfigs(staticConfig("log.dirs", "/d1, /d2"))), Pass, ""},
+		{"nothing was told before", restartedWithConfigs(nil, forever), Pass, "were not recorded before its restart"},
+		{"it tells nothing now", restartedWithConfigs(forever, nil), Unknown, "broker 1 returned no configs"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			got := judged(t, SettingsInForce, tt.view)
-			if got.Result != tt.want || !strings.Contains(got.Evidence, tt.says) {
-				t.Errorf("%s: %s\nwant %s with %s", got.Result, got.Evidence, tt.want, tt.says)
+			if got.Result != tt.want || !strings.Contains(got.Evidence, tt.evidence) {
+				t.Errorf("%s: %s\nwant %s with %s", got.Result, got.Evidence, tt.want, tt.evidence)
 			}
 		})
 	}
 }
 
-func TestWhatCannotBeReadAfterTheRestartIsUnknown(t *testing.T) {
-	before, after := tells(retention("-1", "dynamic-default")), tells()
-	v := compared(before, before)
+func TestSettingsInForce_UnreadableConfigsAreUnknown(t *testing.T) {
+	before, after := brokerConfigs(retention("-1", "dynamic-default")), brokerConfigs()
+	v := restartedWithConfigs(before, before)
 	v.Snapshot.Settings[1] = unknown[[]facts.Setting]()
 	if got := judged(t, SettingsInForce, v); got.Result != Unknown || !strings.Contains(got.Evidence, "connection refused") {
 		t.Errorf("without the broker's answer: %s: %s", got.Result, got.Evidence)
 	}
-	v = compared(before, after)
+	v = restartedWithConfigs(before, after)
 	v.Snapshot.Dynamic = unknown[map[string]map[string]*string]()
 	if got := judged(t, SettingsInForce, v); got.Result != Unknown || !strings.Contains(got.Evidence, `log.retention.ms was "-1"`) {
 		t.Errorf("not knowing whether somebody changed it: %s: %s", got.Result, got.Evidence)
 	}
 }
 
-func TestAnAcceptedChangeCoversTheSameOneOnOtherBrokersOnly(t *testing.T) {
-	v := compared(tells(set("num.io.threads", "16")), tells(set("num.io.threads", "9")))
+func TestSettingsInForce_OverrideCoversOnlyTheSameChange(t *testing.T) {
+	v := restartedWithConfigs(brokerConfigs(staticConfig("num.io.threads", "16")), brokerConfigs(staticConfig("num.io.threads", "9")))
 	first := judged(t, SettingsInForce, v)
 	v.Accepted = []Acceptance{{Gate: SettingsInForce, Subjects: first.Subjects}}
 	v.Step.Batch = []int32{2}
@@ -101,18 +101,18 @@ func TestAnAcceptedChangeCoversTheSameOneOnOtherBrokersOnly(t *testing.T) {
 	if got := judged(t, SettingsInForce, v); got.Result != Pass || !got.Accepted {
 		t.Errorf("broker 2 with the same change: %s: %s", got.Result, got.Evidence)
 	}
-	v.Snapshot.Settings[2] = known(tells(set("num.io.threads", "1")), moment)
+	v.Snapshot.Settings[2] = known(brokerConfigs(staticConfig("num.io.threads", "1")), moment)
 	if got := judged(t, SettingsInForce, v); got.Result != Fail {
 		t.Errorf("broker 2 with another change: %s: %s", got.Result, got.Evidence)
 	}
 }
 
-func TestWhatBrokersRunWithIsKnownBeforeTheirRestart(t *testing.T) {
+func TestSettingsKnown_RequiresConfigsBeforeARestart(t *testing.T) {
 	for _, tt := range []struct {
-		name string
-		edit func(*facts.Snapshot)
-		want Result
-		says string
+		name     string
+		edit     func(*facts.Snapshot)
+		want     Result
+		evidence string
 	}{
 		{"it tells", func(*facts.Snapshot) {}, Pass, "with known configs"},
 		{"it refuses", func(s *facts.Snapshot) { s.Settings[1] = unknown[[]facts.Setting]() }, Fail, "does not return its configs: connection refused"},
@@ -125,23 +125,23 @@ func TestWhatBrokersRunWithIsKnownBeforeTheirRestart(t *testing.T) {
 		}, Pass, "is unreachable, so its configs cannot be compared"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			v := compared(tells(), tells())
+			v := restartedWithConfigs(brokerConfigs(), brokerConfigs())
 			tt.edit(&v.Snapshot)
-			if got := judged(t, SettingsKnown, v); got.Result != tt.want || !strings.Contains(got.Evidence, tt.says) {
-				t.Errorf("%s: %s\nwant %s with %s", got.Result, got.Evidence, tt.want, tt.says)
+			if got := judged(t, SettingsKnown, v); got.Result != tt.want || !strings.Contains(got.Evidence, tt.evidence) {
+				t.Errorf("%s: %s\nwant %s with %s", got.Result, got.Evidence, tt.want, tt.evidence)
 			}
 		})
 	}
 }
 
-// A rack of 300 brokers goes into one entry of the journal, without a secret.
-func TestTheRecordOfARackIsSmallAndHasNoSecret(t *testing.T) {
+// The configs of a rack of 300 brokers must fit into one journal entry and contain no secret.
+func TestEffectiveConfig_IsCompactAndOmitsSecrets(t *testing.T) {
 	all := map[int32][]facts.Setting{}
 	for id := int32(1); id <= 300; id++ {
-		list := tells(retention("-1", "dynamic-default"), set("advertised.listeners", fmt.Sprintf("PLAINTEXT://broker-%d.%s:9092", id, strings.Repeat("long.", 40))),
-			set("sasl.jaas.config", "org.apache.kafka.common.security.plain.PlainLoginModule required password=\"hidden\";"), set("ssl.cipher.suites", "hidden-password=hidden"))
+		list := brokerConfigs(retention("-1", "dynamic-default"), staticConfig("advertised.listeners", fmt.Sprintf("PLAINTEXT://broker-%d.%s:9092", id, strings.Repeat("long.", 40))),
+			staticConfig("sasl.jaas.config", "org.apache.kafka.common.security.plain.PlainLoginModule required password=\"hidden\";"), staticConfig("ssl.cipher.suites", "hidden-password=hidden"))
 		for i := range 60 {
-			list = append(list, set(fmt.Sprintf("vendor.setting.%d", i), "value"))
+			list = append(list, staticConfig(fmt.Sprintf("vendor.setting.%d", i), "value"))
 		}
 		all[id] = list
 	}
@@ -150,15 +150,15 @@ func TestTheRecordOfARackIsSmallAndHasNoSecret(t *testing.T) {
 	if err != nil || len(text) > 100_000 || strings.Contains(string(text), "hidden") {
 		t.Errorf("%d bytes, %v: %.300s", len(text), err, text)
 	}
-	var back EffectiveConfig
-	if err := json.Unmarshal(text, &back); err != nil {
+	var decoded EffectiveConfig
+	if err := json.Unmarshal(text, &decoded); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(record, &back); diff != "" {
+	if diff := cmp.Diff(record, &decoded); diff != "" {
 		t.Errorf("after the journal (-before +after):\n%s", diff)
 	}
 	for id, list := range all {
-		if found := back.changed(id, list); len(found) > 0 {
+		if found := decoded.diff(id, list); len(found) > 0 {
 			t.Fatalf("broker %d against itself: %v", id, found)
 		}
 	}
@@ -168,8 +168,8 @@ func TestSettingsInForce_AnInstallationExplainsOnlyDefaults(t *testing.T) {
 	byDefault := func(value string) facts.Setting {
 		return facts.Setting{Name: "replica.lag.time.max.ms", Value: value, Source: "default"}
 	}
-	for before, want := range map[facts.Setting]Result{byDefault("10000"): Pass, set("replica.lag.time.max.ms", "10000"): Fail} {
-		v := compared(tells(before), tells(byDefault("30000")))
+	for before, want := range map[facts.Setting]Result{byDefault("10000"): Pass, staticConfig("replica.lag.time.max.ms", "10000"): Fail} {
+		v := restartedWithConfigs(brokerConfigs(before), brokerConfigs(byDefault("30000")))
 		v.Step.Installs = map[int32]string{1: "3.9.2"}
 		if got := judged(t, SettingsInForce, v); got.Result != want {
 			t.Errorf("from %+v, which is not in the file: %s: %s", before, got.Result, got.Evidence)

@@ -10,10 +10,11 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-const gaveUp = `Encountered quorum controller fault: alterPartition: event failed with NumberFormatException holds it again at epoch 12. Renouncing leadership. java.lang.NumberFormatException: For input string: "many"`
+const renounceLine = `Encountered quorum controller fault: alterPartition: event failed with NumberFormatException holds it again at epoch 12. Renouncing leadership. java.lang.NumberFormatException: For input string: "many"`
 
-// faulty is a roll in which controllers told of faults some time before the moment.
-func faulty(ago time.Duration, text string, ids ...int32) func(time.Time) View {
+// faultLoggedAgo returns a view of a rolling restart, dated ago before moment, in which the
+// controllers have logged faults.
+func faultLoggedAgo(ago time.Duration, text string, ids ...int32) func(time.Time) View {
 	return func(time.Time) View {
 		v := rolling(moment.Add(-ago))
 		for _, id := range ids {
@@ -23,11 +24,11 @@ func faulty(ago time.Duration, text string, ids ...int32) func(time.Time) View {
 	}
 }
 
-// since keeps what the logs said until now.
-func since(ids ...int32) func(*View) {
+// withLoggedFaults puts the same faults into the controllers' current server logs.
+func withLoggedFaults(ids ...int32) func(*View) {
 	return func(v *View) {
 		for _, id := range ids {
-			v.Snapshot.Lines[id] = known(facts.Lines{Started: true, Fault: gaveUp, Faults: 2}, moment)
+			v.Snapshot.Lines[id] = known(facts.Lines{Started: true, Fault: renounceLine, Faults: 2}, moment)
 		}
 	}
 }
@@ -38,7 +39,7 @@ func leaderless(v *View) {
 	}
 }
 
-func stores(topic, key, value string) func(*View) {
+func withTopicConfig(topic, key, value string) func(*View) {
 	return func(v *View) {
 		change(&v.Snapshot.Log, func(l *facts.Log) {
 			l.Image.TopicConfigs = map[string]map[string]string{topic: {key: value}, "other": {"max.message.bytes": "1 MB"}}
@@ -47,16 +48,16 @@ func stores(topic, key, value string) func(*View) {
 	}
 }
 
-func TestAFaultOfControllersIsTheCauseAsLongAsItGoesOn(t *testing.T) {
+func TestNoControllerFault_FailsWhileFaultsRecur(t *testing.T) {
 	run(t, []row{
-		{name: "just now", from: faulty(0, gaveUp, 3002), gate: NoControllerFault, want: Fail, says: `controller 3002 logged "Encountered quorum controller fault`, doing: "restart any node"},
-		{name: "the setting that the line quotes is named with its command", from: faulty(0, gaveUp, 3002), edit: stores("orders", "min.insync.replicas", "many"), gate: NoControllerFault, want: Fail,
+		{name: "just now", from: faultLoggedAgo(0, renounceLine, 3002), gate: NoControllerFault, want: Fail, says: `controller 3002 logged "Encountered quorum controller fault`, doing: "restart any node"},
+		{name: "the setting that the line quotes is named with its command", from: faultLoggedAgo(0, renounceLine, 3002), edit: withTopicConfig("orders", "min.insync.replicas", "many"), gate: NoControllerFault, want: Fail,
 			doing: `min.insync.replicas="many": kafka-configs.sh --bootstrap-server HOST:PORT --entity-type topics --entity-name orders --alter --delete-config min.insync.replicas`},
-		{name: "another fault", from: faulty(0, "Encountered fatal fault: Unable to apply TopicRecord", 3001), gate: NoControllerFault, want: Fail, says: "Unable to apply TopicRecord", doing: "Read that controller's server log"},
-		{name: "a minute ago, and a controller leads", before: faulty(61*time.Second, gaveUp, 3002), from: rolling, edit: since(3002), gate: NoControllerFault, want: Pass, says: "no fault has been logged since 11:58:59 UTC; controller 3002 previously logged"},
-		{name: "a minute ago, and nobody leads", before: faulty(61*time.Second, gaveUp, 3002), from: rolling, edit: both(since(3002), leaderless), gate: NoControllerFault, want: Fail, says: "the last at 11:58:59 UTC"},
-		{name: "one more since", before: faulty(61*time.Second, gaveUp, 3002), from: rolling, edit: since(3002, 3003), gate: NoControllerFault, want: Fail, says: "controller 3003 logged"},
-		{name: "a new mark in the log begins anew", before: faulty(time.Second, gaveUp, 3002), from: rolling, gate: NoControllerFault, want: Pass, says: "no controller has logged a fault"},
+		{name: "another fault", from: faultLoggedAgo(0, "Encountered fatal fault: Unable to apply TopicRecord", 3001), gate: NoControllerFault, want: Fail, says: "Unable to apply TopicRecord", doing: "Read that controller's server log"},
+		{name: "a minute ago, and a controller leads", before: faultLoggedAgo(61*time.Second, renounceLine, 3002), from: rolling, edit: withLoggedFaults(3002), gate: NoControllerFault, want: Pass, says: "no fault has been logged since 11:58:59 UTC; controller 3002 previously logged"},
+		{name: "a minute ago, and nobody leads", before: faultLoggedAgo(61*time.Second, renounceLine, 3002), from: rolling, edit: both(withLoggedFaults(3002), leaderless), gate: NoControllerFault, want: Fail, says: "the last at 11:58:59 UTC"},
+		{name: "one more since", before: faultLoggedAgo(61*time.Second, renounceLine, 3002), from: rolling, edit: withLoggedFaults(3002, 3003), gate: NoControllerFault, want: Fail, says: "controller 3003 logged"},
+		{name: "a new mark in the log begins anew", before: faultLoggedAgo(time.Second, renounceLine, 3002), from: rolling, gate: NoControllerFault, want: Pass, says: "no controller has logged a fault"},
 		{name: "logs that nobody can read know of none", from: rolling, gate: NoControllerFault, want: Pass, edit: func(v *View) {
 			for _, id := range controllerIDs() {
 				v.Snapshot.Lines[id] = unknown[facts.Lines]()
@@ -65,9 +66,9 @@ func TestAFaultOfControllersIsTheCauseAsLongAsItGoesOn(t *testing.T) {
 	})
 }
 
-// The broker that waits looked as if the cause were its own.
-func TestWhatABrokerWaitsForIsNotSaidBesideTheCause(t *testing.T) {
-	v := faulty(0, gaveUp, 3002)(moment)
+// A broker that only waits for the failing controllers must not be reported as the cause.
+func TestNoControllerFault_SuppressesDependentGates(t *testing.T) {
+	v := faultLoggedAgo(0, renounceLine, 3002)(moment)
 	observers(&v, func(o []facts.Replica) []facts.Replica { return o[1:] })
 	set := Set{Key: "done", Gates: []string{Running, Restarted, CaughtUp, ISRAsBefore, Elections, BatchFile, NoControllerFault}}
 	out, _ := Judge(Memory{}, v, []Set{set})
@@ -84,16 +85,16 @@ func TestWhatABrokerWaitsForIsNotSaidBesideTheCause(t *testing.T) {
 	}
 }
 
-func TestAFaultIsQuotedWithBothItsEnds(t *testing.T) {
+func TestQuoteLogLine_KeepsBothEnds(t *testing.T) {
 	long := "Encountered quorum controller fault: " + strings.Repeat("x\x1b", 2000) + "the exception"
-	got := quoted(long)
+	got := quoteLogLine(long)
 	if len(got) > 800 || !strings.Contains(got, "Encountered quorum") || !strings.HasSuffix(got, `the exception"`) || strings.Contains(got, "\x1b") {
 		t.Errorf("%d bytes: %s", len(got), got)
 	}
 }
 
-// The broker's own log has the name of the error alone.
-func TestWhyABrokerIsRefusedIsReadInTheControllersLog(t *testing.T) {
+// The broker's server log contains only the name of the error.
+func TestRestarted_QuotesTheRejectionFromTheControllerLog(t *testing.T) {
 	v := rolling(moment)
 	change(&v.Snapshot.Log, func(l *facts.Log) { delete(l.Image.Brokers, 1) })
 	v.Snapshot.Lines[1] = known(facts.Lines{Started: true, Refused: "UNSUPPORTED_VERSION"}, moment)

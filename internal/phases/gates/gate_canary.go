@@ -7,16 +7,16 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// canarySilence is how long the canary may go without an acknowledged record;
-// a configured max_unavailable above it counts instead.
-const canarySilence = 10 * time.Second
+// minWriteLimit is how long the canary may go without an acknowledged record, unless
+// max_unavailable is longer.
+const minWriteLimit = 10 * time.Second
 
-// WriteLimit is how long our own client may wait for an acknowledged write.
+// WriteLimit returns how long the canary may wait for an acknowledged write.
 func WriteLimit(maxUnavailable time.Duration) time.Duration {
-	return max(canarySilence, maxUnavailable)
+	return max(minWriteLimit, maxUnavailable)
 }
 
-// client is what the canary measured; not ok: the verdict is given already.
+// client returns the canary's measurements. If ok is false, it has already set the verdict.
 func (l *look) client() (c facts.Canary, ok bool) {
 	if l.v.Settings.CanaryOff {
 		l.pass("not measured: the canary is disabled in migrations.yaml")
@@ -53,12 +53,13 @@ func judgeCanaryHealthy(l *look) {
 	l.pass("%d records acknowledged, 0 lost, the last one %s ago", c.Acked, humanize.Duration(age))
 }
 
-const ClientsServed = "clients-served" // our own client can write now
+const ClientsServed = "clients-served" // the canary can currently write
 
 var clientsServedGate = served(availability(ClientsServed, "MIG149", "Producers can write.",
 	"Producers cannot write.", judgeClientsServed))
 
-// judgeClientsServed holds what only goes forward: a way back or a start may be the cure.
+// judgeClientsServed guards only forward progress, because a revert or a node start may end the
+// outage.
 func judgeClientsServed(l *look) {
 	l.todo = advice{"Clients are already affected, and another restart would make it worse.",
 		"Check for offline partitions, partitions below min.insync.replicas, and unreachable brokers."}

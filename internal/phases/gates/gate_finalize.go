@@ -56,8 +56,8 @@ const WayBack = "way-back"
 var wayBackGate = safety(WayBack, "MIG173", "The migration can be reverted.",
 	"A revert is not safe.", judgeWayBack)
 
-// judgeWayBack looks for what would make a revert crash: a broker's folder
-// formatted during the migration (KAFKA-20762), or no epoch to build on.
+// judgeWayBack checks for conditions that would make a revert fail, such as a broker log directory
+// that was formatted during the migration (KAFKA-20762) or a missing /controller_epoch.
 func judgeWayBack(l *look) {
 	l.todo = advice{"A broker whose log directory was formatted during the migration has meta.properties version 1 and cannot start in ZooKeeper mode (KAFKA-20762).",
 		"Run `migrator node add --node ID` for each named broker. It rewrites the file as version 0, with broker.id, cluster.id and directory.id."}
@@ -83,45 +83,47 @@ func judgeWayBack(l *look) {
 		}
 		l.pass("every broker's meta.properties is version 0, and /controller_epoch is %d", e.Value)
 	}
-	l.mayGoBack()
-	l.listsNotices()
+	l.checkRevertPermissions()
+	l.checkChangeNotifications()
 }
 
 const (
-	// tooManyNotices: Kafka's ZooKeeper client takes answers of 4 MB, which the names
-	// of 149,796 notices fill. A broker that starts in ZooKeeper mode lists them, and
-	// loses its session every time. Nobody else deletes any while all run in KRaft mode.
-	tooManyNotices = 100_000
-	manyNotices    = 20_000
+	// Kafka's ZooKeeper client accepts responses of up to 4 MB, which the names of 149,796 change
+	// notifications fill. A broker that starts in ZooKeeper mode lists them and then loses its
+	// session on every attempt. Kafka does not delete them while all brokers are in KRaft mode.
+	notificationFailThreshold = 100_000
+	notificationWarnThreshold = 20_000
 )
 
-// listsNotices: a way back ends where brokers cannot read what changed.
-func (l *look) listsNotices() {
+// checkChangeNotifications verifies that brokers can still list /config/changes, which a revert
+// requires.
+func (l *look) checkChangeNotifications() {
 	n, ok := peek(l, l.v.Snapshot.Notices)
 	switch {
-	case ok && n > tooManyNotices:
+	case ok && n > notificationFailThreshold:
 		if len(l.problems) == 0 {
 			l.todo = advice{"migrator deletes change notifications after it has seen them for 15 minutes.",
 				"If their number does not fall, grant it delete permission on /config/changes, or delete the old ones with zookeeper-shell.sh; they are no longer read."}
 		}
 		l.bad("", "/config/changes has %d change notifications; at 150,000 or more, no broker can start in ZooKeeper mode", n)
-	case ok && n > manyNotices:
+	case ok && n > notificationWarnThreshold:
 		l.note("/config/changes has %d change notifications from other clients; at 150,000 or more, no broker can start in ZooKeeper mode. Find the client that changes configs so often", n)
 	}
 }
 
-// refusedMaxAge is how long an answer to what ZooKeeper refuses counts: it is asked
-// seldom, since each question is a write for the ensemble.
-const refusedMaxAge = 5 * time.Minute
+// writeProbeMaxAge is how long the result of the ZooKeeper permission check stays valid. The check
+// runs rarely, because each probe is a write for the ensemble.
+const writeProbeMaxAge = 5 * time.Minute
 
 // DeniedWritesRemedy rules out setAcl, which would clear the check although a revert still fails.
 const DeniedWritesRemedy = "Give migrator the brokers' ZooKeeper credentials, or those of a ZooKeeper super user. " +
 	"Do not use setAcl instead: the listed znodes are only a sample, and Kafka gives its own ACL to each znode that it creates."
 
-// mayGoBack wants the right to write Kafka's own znodes. Whoever changes ACLs or our
-// login in the middle of a migration would learn it with all controllers stopped.
-func (l *look) mayGoBack() {
-	writes, ok := useAged(l, "whether ZooKeeper permits the writes of a revert", l.v.Snapshot.Refused, ageRule{limit: refusedMaxAge})
+// checkRevertPermissions requires permission to write Kafka's znodes. Otherwise, a change to the
+// ACLs or to migrator's credentials during the migration would surface only after a revert has
+// stopped all controllers.
+func (l *look) checkRevertPermissions() {
+	writes, ok := useAged(l, "whether ZooKeeper permits the writes of a revert", l.v.Snapshot.Refused, ageRule{limit: writeProbeMaxAge})
 	if !ok || len(writes) == 0 {
 		return
 	}

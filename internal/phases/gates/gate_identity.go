@@ -175,7 +175,7 @@ func (l *look) needIdentity(n cluster.Node) {
 	if dirs := l.v.Snapshot.LogDirs[n.ID]; dirs.Known() || dirs.Begun().IsZero() {
 		_, _ = use(l, n.Name()+"'s log directories", dirs)
 	} else {
-		l.bad(unread, "%s is reachable but does not return its log directories: %s", n.Name(), sanitize.Cause(dirs.Cause()))
+		l.bad(unreadConfigsSubject, "%s is reachable but does not return its log directories: %s", n.Name(), sanitize.Cause(dirs.Cause()))
 	}
 }
 

@@ -8,14 +8,14 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-const OldKinds = "zookeeper-kinds" // the metadata log has no setting of a kind that ZooKeeper does not know
+const OldKinds = "zookeeper-kinds" // the metadata log has no config resource type that ZooKeeper cannot store
 
 var oldKindsGate = safety(OldKinds, "MIG194", "The metadata log contains only config types that ZooKeeper can store.",
 	"The metadata log contains configs that ZooKeeper cannot store.", judgeOldKinds)
 
-// judgeOldKinds: a controller that becomes active writes its whole image to
-// ZooKeeper first. It gives up at settings of a kind that ZooKeeper never had
-// (`Unknown config resource type`), and dual write ends with the next failover.
+// judgeOldKinds detects configs that would end dual write at the next failover. A newly active
+// controller first writes its entire image to ZooKeeper, and it aborts on a resource type that
+// ZooKeeper does not support (`Unknown config resource type`).
 func judgeOldKinds(l *look) {
 	l.todo = advice{"At the next controller failover, dual write would stop and a revert would become impossible.",
 		"Delete the config before you restart any controller. You can create it again after the migration."}
@@ -28,12 +28,12 @@ func judgeOldKinds(l *look) {
 		return
 	}
 	for _, f := range lg.Image.Foreign {
-		l.bad("", "%s %s has configs that ZooKeeper cannot store%s", sanitize.Line(f.Type), sanitize.Line(f.Name), deleteLine(f))
+		l.bad("", "%s %s has configs that ZooKeeper cannot store%s", sanitize.Line(f.Type), sanitize.Line(f.Name), deleteCommandHint(f))
 	}
 	l.pass("only topic, broker, user and client configs exist")
 }
 
-func deleteLine(f kraftlog.Foreign) string {
+func deleteCommandHint(f kraftlog.Foreign) string {
 	if f.Type != "client-metrics" || strings.ContainsAny(f.Name, "' \n") {
 		return ""
 	}

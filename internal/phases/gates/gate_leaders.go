@@ -8,17 +8,17 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-const PreferredLed = "preferred-leaders" // after the election that follows a roll
+const PreferredLed = "preferred-leaders" // checked after the election that follows a rolling restart
 
 var preferredLedGate = availability(PreferredLed, "MIG196", "Partitions that had their preferred leader before the plan have it again.",
 	"Some partitions do not have their preferred leader.", judgePreferredLed)
 
-// judgePreferredLed looks at what the election has done: a request that Kafka
-// refuses, or half of it, leaves brokers with more leaders than they had.
+// judgePreferredLed checks the result of the election. If Kafka rejects all or part of the request,
+// some brokers lead more partitions than before.
 func judgePreferredLed(l *look) {
 	l.todo = advice{"The service repeats the election up to ten times.",
 		"If the leaders do not move, run kafka-leader-election.sh --election-type PREFERRED --all-topic-partitions and check its output. You can also override the gate for these partitions; the only effect is uneven load."}
-	if l.v.Step == nil { // an election has no batch, so needStep would want too much
+	if l.v.Step == nil { // needStep requires a batch, and an election has none
 		l.unsure("there is no current or next step")
 		return
 	}
@@ -26,34 +26,35 @@ func judgePreferredLed(l *look) {
 	if !ok {
 		return
 	}
-	left := make(map[string]bool, len(l.v.Step.NotPreferred))
+	exempt := make(map[string]bool, len(l.v.Step.NotPreferred))
 	for _, name := range l.v.Step.NotPreferred {
-		left[name] = true
+		exempt[name] = true
 	}
-	away := 0
+	outOfISR := 0
 	for _, p := range partitions {
 		name := partitionName(p.Topic, p.Partition)
 		switch {
-		case !ledByAnother(p), left[name]:
+		case !hasNonPreferredLeader(p), exempt[name]:
 		case !slices.Contains(p.ISR, p.Replicas[0]):
-			away++
+			outOfISR++
 		case l.v.Memory.unelected != nil && !l.v.Memory.unelected[name]:
 		default:
 			l.bad(name, "%s is led by broker %d, although its preferred leader %d is in the ISR", name, p.Leader, p.Replicas[0])
 		}
 	}
 	l.pass("every partition that had its preferred leader before the plan has it again")
-	if away > 0 {
-		l.note("%s another leader, because the preferred leader is not in the ISR", humanize.Count(away, "partition has", "partitions have"))
+	if outOfISR > 0 {
+		l.note("%s another leader, because the preferred leader is not in the ISR", humanize.Count(outOfISR, "partition has", "partitions have"))
 	}
 }
 
-func ledByAnother(p facts.Partition) bool {
+func hasNonPreferredLeader(p facts.Partition) bool {
 	return p.HasLeader && len(p.Replicas) > 0 && p.Leader != p.Replicas[0]
 }
 
-// observeUnelected keeps the partitions that have lacked their preferred leader throughout an
-// election step. One that loses it later, as by a reassignment, is no result of the restarts.
+// observeUnelected tracks the partitions that have lacked their preferred leader throughout an
+// election step. A partition that loses it later, for example in a reassignment, did not lose it
+// because of the restarts.
 func observeUnelected(old map[string]bool, v *View, shared *round) map[string]bool {
 	if v.Step == nil || v.Step.Kind != plan.Elect || !v.Step.Opened {
 		return nil
@@ -64,7 +65,7 @@ func observeUnelected(old map[string]bool, v *View, shared *round) map[string]bo
 	}
 	next := map[string]bool{}
 	for _, p := range partitions {
-		if !ledByAnother(p) {
+		if !hasNonPreferredLeader(p) {
 			continue
 		}
 		if name := partitionName(p.Topic, p.Partition); old == nil || old[name] {

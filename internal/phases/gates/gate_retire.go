@@ -8,18 +8,18 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// sessionMemory is who else had a session at ZooKeeper, and how long that was watched.
+// sessionMemory tracks ZooKeeper's other clients and how long they have been observed.
 type sessionMemory struct {
-	last    time.Time     // begun of the newest list
-	watched time.Duration // without the times in which no list came
-	clients map[string]client
+	last    time.Time     // when the latest session listing started
+	watched time.Duration // excludes gaps without a listing
+	clients map[string]zooKeeperClient
 }
 
-// client is one address.
-type client struct {
-	sessions int // when it was last seen
+// zooKeeperClient tracks the sessions from one address.
+type zooKeeperClient struct {
+	sessions int // count when the client was last seen
 	last     time.Time
-	watched  time.Duration // of the memory, as it was last seen
+	watched  time.Duration // sessionMemory.watched when the client was last seen
 }
 
 func (m sessionMemory) observe(v *View) sessionMemory {
@@ -28,7 +28,7 @@ func (m sessionMemory) observe(v *View) sessionMemory {
 	if !ok || !f.Begun().After(m.last) {
 		return m
 	}
-	next := sessionMemory{last: f.Begun(), watched: m.watched, clients: map[string]client{}}
+	next := sessionMemory{last: f.Begun(), watched: m.watched, clients: map[string]zooKeeperClient{}}
 	if gap := f.Begun().Sub(m.last); gap <= v.Settings.MaxFactAge+v.Settings.PollInterval {
 		next.watched += gap
 	}
@@ -40,12 +40,12 @@ func (m sessionMemory) observe(v *View) sessionMemory {
 	now := map[string]int{}
 	for _, address := range list {
 		now[address]++
-		next.clients[address] = client{sessions: now[address], last: next.last, watched: next.watched}
+		next.clients[address] = zooKeeperClient{sessions: now[address], last: next.last, watched: next.watched}
 	}
 	return next
 }
 
-// ZooKeeperUnused is the proof that nobody speaks to ZooKeeper any more.
+// ZooKeeperUnused checks that ZooKeeper has no remaining clients.
 const ZooKeeperUnused = "zookeeper-unused"
 
 var zooKeeperUnusedGate = served(availability(ZooKeeperUnused, "MIG138", "ZooKeeper has had no other clients for the configured time.",
@@ -54,11 +54,11 @@ var zooKeeperUnusedGate = served(availability(ZooKeeperUnused, "MIG138", "ZooKee
 func judgeZooKeeperUnused(l *look) {
 	l.todo = advice{action: "Move the clients at the named addresses off ZooKeeper, or override the gate for them. `migrator plan` and `migrator preflight` also count as clients. If other systems share the ensemble, leave it running: `migrator migration skip --plan retire`."}
 	if l.zooKeeperEnded() {
-		l.provenOff()
+		l.requireShutdownConfirmation()
 		return
 	}
 	f, seen, quiet := l.v.Snapshot.Sessions, l.v.Memory.sessions, l.v.Settings.Quiet
-	if _, answers := peek(l, l.v.Snapshot.Ensemble); answers && !f.Known() && !f.Begun().IsZero() {
+	if _, reachable := peek(l, l.v.Snapshot.Ensemble); reachable && !f.Known() && !f.Begun().IsZero() {
 		l.todo = advice{action: "Make sure that every ZooKeeper server is reachable and has cons in 4lw.commands.whitelist. Alternatively, check the connections yourself and override this gate."}
 		l.bad("clients that are not listed", "%s", sanitize.Cause(f.Cause()))
 		return
@@ -79,8 +79,9 @@ func judgeZooKeeperUnused(l *look) {
 	l.pass("no session other than this service's in the last %s", humanize.Duration(quiet))
 }
 
-// provenOff wants a person's word for each server whose machine does not even refuse.
-func (l *look) provenOff() {
+// requireShutdownConfirmation fails for each server whose host neither accepts nor refuses
+// connections. Such a server may still be running, so an operator must confirm that it is off.
+func (l *look) requireShutdownConfirmation() {
 	l.todo = advice{action: "Restore connectivity to the named servers. If their hosts are permanently shut down, override this gate."}
 	members, _ := peek(l, l.v.Snapshot.Ensemble)
 	for _, m := range members {
@@ -91,13 +92,13 @@ func (l *look) provenOff() {
 	l.pass("ZooKeeper is no longer serving")
 }
 
-// zooKeeperEnded says that servers are down, and that none is left to serve.
+// zooKeeperEnded reports whether servers are down and none of the others is serving.
 func (l *look) zooKeeperEnded() bool {
 	members, _ := peek(l, l.v.Snapshot.Ensemble)
 	return facts.ZooKeeperEnded(members)
 }
 
-// ZooKeeperOff ends a journey.
+// ZooKeeperOff is the last gate of an upgrade. It checks that every ZooKeeper server is stopped.
 const ZooKeeperOff = "zookeeper-off"
 
 var zooKeeperOffGate = safety(ZooKeeperOff, "MIG139", "No ZooKeeper server accepts connections.",

@@ -14,14 +14,14 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-// VersionReached holds a step that installs software.
+// VersionReached verifies a step that installs a Kafka version.
 const VersionReached = "version-reached"
 
 var versionReachedGate = aboutBatch("node", safety(VersionReached, "MIG126", "The batch is running the Kafka version that was installed.",
 	"is running the wrong Kafka version.", judgeVersionReached, Running))
 
-// judgeVersionReached takes the series from the requests that a node serves, and the
-// rest from its log. A vendor's build logs a number of its own, which says nothing.
+// judgeVersionReached derives the release series from a node's API versions, and the exact version
+// from its server log. It ignores the unrelated version number that a vendor's build logs.
 func judgeVersionReached(l *look) {
 	l.todo = advice{"The install command succeeded, but the node starts from a different location.",
 		"Install the version there and restart the node, or revert (`migrator revert`) and correct the command."}
@@ -33,7 +33,7 @@ func judgeVersionReached(l *look) {
 		if want == "" {
 			continue
 		}
-		l.runsSeries(n, cluster.Series(want))
+		l.checkSeries(n, cluster.Series(want))
 		lines, _ := peek(l, l.v.Snapshot.Lines[n.ID])
 		numbers, _, _ := strings.Cut(want, "-")
 		if lines.Started && cluster.Series(lines.Version) == cluster.Series(want) && !strings.HasPrefix(numbers+".", lines.Version+".") {
@@ -43,13 +43,13 @@ func judgeVersionReached(l *look) {
 	}
 }
 
-func (l *look) runsSeries(n cluster.Node, want string) {
+func (l *look) checkSeries(n cluster.Node, want string) {
 	if api, ok := use(l, n.Name()+"'s ApiVersions", l.v.Snapshot.API[n.ID]); ok && api.Series != want {
 		l.bad("", "%s serves the API versions of Kafka %s, expected %s", n.Name(), cmp.Or(api.Series, "before 2.4"), want)
 	}
 }
 
-// OnBridge is about every broker before a plan, and about its batch within one.
+// OnBridge checks for Kafka 3.9: on every broker before a plan, and on the batch within a plan.
 const OnBridge = "runs-kafka-3-9"
 
 var onBridgeGate = safety(OnBridge, "MIG127", "The nodes are running Kafka 3.9.",
@@ -62,14 +62,14 @@ func judgeOnBridge(l *look) {
 		nodes = l.brokers()
 	}
 	for _, n := range nodes {
-		l.runsSeries(n, cluster.Bridge)
+		l.checkSeries(n, cluster.Bridge)
 	}
 	l.pass("%s Kafka 3.9", running(cluster.IDs(nodes)))
 }
 
-// besideSoftware leaves out what other software changes by itself: defaults, and keys
-// that come and go. The plan has named those.
-func (l *look) besideSoftware(n cluster.Node, all []changed) []changed {
+// ignoreVersionChanges filters out the changes that come with a new Kafka version: new defaults,
+// and added or removed keys. The plan has already listed them.
+func (l *look) ignoreVersionChanges(n cluster.Node, all []configChange) []configChange {
 	file, _ := on(l, n, n.Name()+"'s properties file", l.v.Snapshot.Files)
 	doc, err := configgen.Parse(file.Content)
 	if err != nil {
@@ -79,14 +79,15 @@ func (l *look) besideSoftware(n cluster.Node, all []changed) []changed {
 	for _, key := range doc.Keys() {
 		set[configgen.Counted(key)] = true
 	}
-	return slices.DeleteFunc(all, func(c changed) bool {
+	return slices.DeleteFunc(all, func(c configChange) bool {
 		_, was := configdef.Find(configdef.Broker, c.key)
 		_, is := configdef.Find4(configdef.Broker, c.key)
 		return !was || !is || !c.dynamic && !c.static && !set[c.key]
 	})
 }
 
-// TakenBy4 is about settings in the metadata log; the plan itself judges files.
+// TakenBy4 checks that Kafka 4.x accepts the configs in the metadata log. The planner validates the
+// properties files.
 const TakenBy4 = "settings-fit-kafka-4"
 
 var takenBy4Gate = safety(TakenBy4, "MIG128", "Kafka 4.x accepts all topic configs and dynamic broker configs.",
@@ -106,34 +107,34 @@ func judgeTakenBy4(l *look) {
 	l.pass("all dynamic broker configs and the configs of %s are accepted", humanize.Count(len(lg.Image.Topics), "topic", "topics"))
 }
 
-// Different is a setting in the metadata log that Kafka 4.x does not read as 3.9 does.
+// Different is a config in the metadata log that Kafka 4.x interprets differently from 3.9.
 type Different struct {
 	configdef.Difference
 	Key, Of string
 }
 
-// DifferentOn4 lists them.
+// DifferentOn4 returns the configs in the image that the given 4.x version interprets differently.
 func DifferentOn4(version string, image kraftlog.Image) []Different {
 	var out []Different
-	judge := func(scope configdef.Scope, of string, settings map[string]string) {
+	collect := func(scope configdef.Scope, owner string, settings map[string]string) {
 		for key, value := range settings {
 			if d, ok := configdef.On4(version, scope, key, value); ok {
-				out = append(out, Different{d, key, of})
+				out = append(out, Different{d, key, owner})
 			}
 		}
 	}
 	for name, settings := range image.TopicConfigs {
-		judge(configdef.Topic, "topic "+name, settings)
+		collect(configdef.Topic, "topic "+name, settings)
 	}
 	for id, settings := range image.BrokerConfigs {
-		judge(configdef.Broker, fmt.Sprintf("the dynamic configs of broker %d", id), settings)
+		collect(configdef.Broker, fmt.Sprintf("the dynamic configs of broker %d", id), settings)
 	}
-	judge(configdef.Broker, "the cluster-wide dynamic broker configs", image.BrokerDefaults)
+	collect(configdef.Broker, "the cluster-wide dynamic broker configs", image.BrokerDefaults)
 	slices.SortFunc(out, func(a, b Different) int { return cmp.Or(cmp.Compare(a.Of, b.Of), cmp.Compare(a.Key, b.Key)) })
 	return out
 }
 
-// FeaturesRaised holds a step that raises features.
+// FeaturesRaised verifies a step that raises feature levels.
 const FeaturesRaised = "features-raised"
 
 var featuresRaisedGate = safety(FeaturesRaised, "MIG129", "Every node has applied the new feature levels.",

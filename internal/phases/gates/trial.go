@@ -8,15 +8,16 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// ofBatch are the gates before a batch that may read otherwise for another one.
-// What else does not pass keeps every batch waiting.
-var ofBatch = []string{BatchFile, ISRFull, ISRWithout, QuorumHeadroom, SettingsKnown}
+// batchSpecificGates are the pre-restart gates whose result depends on the batch. Any other gate
+// that does not pass blocks every batch.
+var batchSpecificGates = []string{BatchFile, ISRFull, ISRWithout, QuorumHeadroom, SettingsKnown}
 
-// OfBatch says that another batch may pass the gate that this one does not.
-func OfBatch(gate string) bool { return slices.Contains(ofBatch, gate) }
+// OfBatch reports whether the gate's result depends on the batch, so that another batch may pass
+// it.
+func OfBatch(gate string) bool { return slices.Contains(batchSpecificGates, gate) }
 
-// BlockedOnlyByBatch says that a set fails for what its own batch would do, so that another
-// batch may go meanwhile. What is merely unknown may be known in a moment.
+// BlockedOnlyByBatch reports whether a gate set fails only on batch-specific gates, so that another
+// batch may restart in the meantime. An unknown result is not enough, because it may resolve soon.
 func (j Judgement) BlockedOnlyByBatch(set string) bool {
 	fails := false
 	for _, v := range j.Verdicts {
@@ -24,7 +25,7 @@ func (j Judgement) BlockedOnlyByBatch(set string) bool {
 			continue
 		}
 		if v.Gate == OwnCommand && v.Result == Unknown {
-			continue // it is being asked about the batch that could go
+			continue // the command is running for the candidate batch
 		}
 		if !OfBatch(v.Gate) {
 			return false
@@ -34,17 +35,18 @@ func (j Judgement) BlockedOnlyByBatch(set string) bool {
 	return fails
 }
 
-// Trial asks the gates before one batch after another over the same view. A
-// thousand batches can be asked in one round: partitions are found by broker, and
-// what is the same for all of them is asked only of a batch that passes the rest.
+// Trial evaluates the pre-restart gates of many batches against one view. To handle a thousand
+// batches per poll, it indexes partitions by broker and evaluates cluster-wide gates only for a
+// batch that passes the others.
 type Trial struct {
 	view   View
 	nodes  map[int32]cluster.Node
 	shared round
 }
 
-// Try begins with a view whose memory has seen its snapshot. What a person accepted
-// of an ISR was said of the batch that waited for it: it lets no other one go first.
+// Try starts a Trial from a view whose memory already includes its snapshot. It drops overrides of
+// the ISR gates: the operator granted them for the waiting batch, so they must not let another
+// batch go first.
 func Try(v View) *Trial {
 	t := &Trial{view: v, nodes: map[int32]cluster.Node{}}
 	t.view.Accepted = slices.DeleteFunc(slices.Clone(v.Accepted), func(a Acceptance) bool { return a.Gate == ISRFull || a.Gate == ISRWithout })
@@ -52,14 +54,13 @@ func Try(v View) *Trial {
 		t.nodes[n.ID] = n
 	}
 	if all, ok := (&look{v: &t.view, round: &t.shared}).partitions(); ok {
-		t.shared.byBroker = byBroker(all)
+		t.shared.byBroker = indexByBroker(all)
 	}
 	return t
 }
 
-// FirstUnmet names a gate that the batch does not pass; empty when it passes all.
-// SettingsKnown, and the operator's own command after it, are named only when nothing
-// else is missing.
+// FirstUnmet returns a gate that the batch does not pass, or "" if it passes all. It returns
+// SettingsKnown, and then OwnCommand, only if all other gates pass.
 func (t *Trial) FirstUnmet(s Step, gates []string) string {
 	t.view.Step = &s
 	t.shared.hosted, t.shared.batch = nil, nil
@@ -68,7 +69,7 @@ func (t *Trial) FirstUnmet(s Step, gates []string) string {
 			t.shared.batch = append(t.shared.batch, n)
 		}
 	}
-	for _, gate := range slices.SortedStableFunc(slices.Values(gates), func(a, b string) int { return cmp.Compare(turn(a), turn(b)) }) {
+	for _, gate := range slices.SortedStableFunc(slices.Values(gates), func(a, b string) int { return cmp.Compare(evaluationOrder(a), evaluationOrder(b)) }) {
 		if judgeOne(&t.view, gate, &t.shared).Result != Pass {
 			return gate
 		}
@@ -76,8 +77,8 @@ func (t *Trial) FirstUnmet(s Step, gates []string) string {
 	return ""
 }
 
-// turn is when a gate is asked: first what sorts most batches out for the least work.
-func turn(gate string) int {
+// evaluationOrder ranks first the gates that reject the most batches at the lowest cost.
+func evaluationOrder(gate string) int {
 	switch {
 	case gate == ISRFull:
 		return 0
@@ -92,8 +93,8 @@ func turn(gate string) int {
 	}
 }
 
-// byBroker are the places of the partitions that have a replica on each broker.
-func byBroker(all []facts.Partition) map[int32][]int32 {
+// indexByBroker maps each broker to the indexes of the partitions that have a replica on it.
+func indexByBroker(all []facts.Partition) map[int32][]int32 {
 	out := map[int32][]int32{}
 	for i := range all {
 		for _, id := range all[i].Replicas {

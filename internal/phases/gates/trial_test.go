@@ -9,8 +9,8 @@ import (
 
 var beforeBatch = []string{NoOtherDown, QuorumHeadroom, ISRWithout, ISRFull, NoReassign, BatchFile, SettingsKnown}
 
-// apart is a cluster where orders-1 lies on brokers 2 and 3 only.
-func apart() View {
+// trialView returns a cluster in which orders-1 has replicas only on brokers 2 and 3.
+func trialView() View {
 	v := rolling(moment)
 	v.Snapshot.Settings, v.Snapshot.LogDirs = map[int32]facts.Fact[[]facts.Setting]{}, map[int32]facts.Fact[[]string]{}
 	for _, id := range brokerIDs() {
@@ -22,8 +22,8 @@ func apart() View {
 	return v
 }
 
-// What lets a batch go first is what its own step would be judged by.
-func TestABatchIsTriedByTheGatesOfItsStep(t *testing.T) {
+// A batch may go first exactly when the gates of its own step would pass.
+func TestTrial_AgreesWithTheStepGates(t *testing.T) {
 	edits := map[string]func(*View){
 		"nothing is wrong":          func(*View) {},
 		"a replica is behind":       isr(1, 2),
@@ -37,22 +37,22 @@ func TestABatchIsTriedByTheGatesOfItsStep(t *testing.T) {
 	}
 	passes := 0
 	for name, edit := range edits {
-		v := apart()
+		v := trialView()
 		edit(&v)
-		tryout := Try(v)
+		trial := Try(v)
 		for _, batch := range [][]int32{{1}, {2}, {3}, {1, 2}} {
 			step := *v.Step
 			step.Batch = batch
-			missed := tryout.FirstUnmet(step, beforeBatch)
+			unmet := trial.FirstUnmet(step, beforeBatch)
 			v.Step = &step
 			j, _ := Judge(Memory{}, v, []Set{{Key: "before", Gates: beforeBatch, Need: 1}})
-			if passed := j.Set("before").Passed(); passed != (missed == "") {
-				t.Errorf("%s: batch %v misses %q, its step passes: %t", name, batch, missed, passed)
+			if passed := j.Set("before").Passed(); passed != (unmet == "") {
+				t.Errorf("%s: batch %v misses %q, its step passes: %t", name, batch, unmet, passed)
 			} else if passed {
 				passes++
 			}
-			if verdict, _ := j.Verdict(missed); missed != "" && verdict.Result == Pass {
-				t.Errorf("%s: batch %v misses %s, which passes", name, batch, missed)
+			if verdict, _ := j.Verdict(unmet); unmet != "" && verdict.Result == Pass {
+				t.Errorf("%s: batch %v misses %s, which passes", name, batch, unmet)
 			}
 		}
 	}
@@ -61,21 +61,21 @@ func TestABatchIsTriedByTheGatesOfItsStep(t *testing.T) {
 	}
 }
 
-func TestWhatWasAcceptedForOneBatchLetsNoOtherOneGoFirst(t *testing.T) {
-	v := apart()
+func TestTrial_IgnoresISROverrides(t *testing.T) {
+	v := trialView()
 	both(isr(1, 2), accept(ISRFull, "orders-1"), accept(ISRWithout, "orders-1"))(&v)
 	v.Step.Batch = []int32{3}
 	if j, _ := Judge(Memory{}, v, []Set{{Key: "before", Gates: beforeBatch, Need: 1}}); !j.Set("before").Passed() {
 		t.Fatalf("its own step does not pass: %+v", j.Verdicts[0])
 	}
-	if missed := Try(v).FirstUnmet(*v.Step, beforeBatch); missed != ISRFull {
-		t.Errorf("misses %q, want %s", missed, ISRFull)
+	if unmet := Try(v).FirstUnmet(*v.Step, beforeBatch); unmet != ISRFull {
+		t.Errorf("misses %q, want %s", unmet, ISRFull)
 	}
 }
 
-// BenchmarkAThousandBatchesTried is what a round costs while a batch waits and no
-// other one can go, in a cluster of 200,000 partitions.
-func BenchmarkAThousandBatchesTried(b *testing.B) {
+// BenchmarkTrial_ThousandBatches measures a poll in which every batch is blocked, in a cluster of
+// 200,000 partitions.
+func BenchmarkTrial_ThousandBatches(b *testing.B) {
 	const brokers, partitions = 1000, 200_000
 	v := rolling(moment)
 	v.Settings.Inventory.Brokers = nil
@@ -95,17 +95,17 @@ func BenchmarkAThousandBatchesTried(b *testing.B) {
 		all := []int32{first, (first + 1) % brokers, (first + 2) % brokers}
 		p := facts.Partition{Topic: topic, Partition: int32(i % 100), HasLeader: true, Leader: first, Replicas: all, ISR: all}
 		if i >= partitions-brokers {
-			p.ISR = all[:2] // so every broker has one that lacks a replica
+			p.ISR = all[:2] // gives every broker an under-replicated partition
 		}
 		md.Partitions = append(md.Partitions, p)
 	}
 	v.Snapshot.Metadata, v.Snapshot.MinISR, v.Snapshot.Log = known(md, moment), known(minISR, moment), unknown[facts.Log]()
 	for b.Loop() {
-		tryout, step := Try(v), *v.Step
+		trial, step := Try(v), *v.Step
 		for id := range int32(brokers) {
 			step.Batch = []int32{id}
-			if missed := tryout.FirstUnmet(step, []string{NoOtherDown, ISRWithout, ISRFull, NoReassign, BatchFile}); missed != ISRFull {
-				b.Fatalf("batch %d misses %q", id, missed)
+			if unmet := trial.FirstUnmet(step, []string{NoOtherDown, ISRWithout, ISRFull, NoReassign, BatchFile}); unmet != ISRFull {
+				b.Fatalf("batch %d misses %q", id, unmet)
 			}
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"migrator/internal/kafka/release"
 )
 
-// onward is a cluster after its migration, whose broker 1 has just got Kafka 3.9.2.
+// onward returns a finalized cluster in which broker 1 was just upgraded to Kafka 3.9.2.
 func onward(at time.Time) View {
 	v := finalized(at)
 	v.Onward, v.Settings.Quiet = true, 5*time.Second
@@ -29,7 +29,7 @@ func retired(at time.Time) View {
 	return v
 }
 
-func TestGatesOfAJourney(t *testing.T) {
+func TestUpgradeGates_Verdicts(t *testing.T) {
 	logged := func(version string) func(*View) {
 		return func(v *View) { v.Snapshot.Lines[1] = known(facts.Lines{Started: true, Version: version}, moment) }
 	}
@@ -42,7 +42,7 @@ func TestGatesOfAJourney(t *testing.T) {
 	ago := func(d time.Duration) func(time.Time) View {
 		return func(at time.Time) View { return onward(at.Add(-d)) }
 	}
-	guest := func(v *View) {
+	acceptedClient := func(v *View) {
 		v.Snapshot.Sessions = known([]string{"192.0.2.7"}, moment)
 		v.Accepted = []Acceptance{{Gate: ZooKeeperUnused, Subjects: []string{"192.0.2.7"}}}
 	}
@@ -57,8 +57,8 @@ func TestGatesOfAJourney(t *testing.T) {
 			edit: func(v *View) { setAt(v.Snapshot.API, 2, func(a *facts.API) { a.Finalized["metadata.version"] = 19 }) }},
 		{name: "one look proves nothing", from: onward, gate: ZooKeeperUnused, want: Fail, says: "have been observed for 0s of the required 5s"},
 		{name: "nor does a time without looks", before: ago(time.Hour), from: onward, gate: ZooKeeperUnused, want: Fail, says: "have been observed for 0s"},
-		{name: "an accepted client", before: ago(5 * time.Second), from: onward, edit: guest, gate: ZooKeeperUnused, want: Pass, says: "192.0.2.7 had 1 session"},
-		{name: "does not shorten the time", from: onward, edit: guest, gate: ZooKeeperUnused, want: Fail},
+		{name: "an accepted client", before: ago(5 * time.Second), from: onward, edit: acceptedClient, gate: ZooKeeperUnused, want: Pass, says: "192.0.2.7 had 1 session"},
+		{name: "does not shorten the time", from: onward, edit: acceptedClient, gate: ZooKeeperUnused, want: Fail},
 		{name: "no list of clients", from: onward, gate: ZooKeeperUnused, want: Fail, doing: "4lw.commands.whitelist",
 			edit: func(v *View) { v.Snapshot.Sessions = facts.Unknown[[]string]("not allowed", "test", moment) }},
 		{name: "cut off is not off", from: retired, gate: ZooKeeperUnused, want: Fail, says: "zk1:2181 is unreachable and",

@@ -5,15 +5,16 @@ import (
 	"strings"
 )
 
-// QuorumFiles are what a controller's folder holds of the quorum that it joined.
-// Without the first nothing starts there, so it is moved first.
+// QuorumFiles returns the files in a controller's log directory that belong to its quorum.
+// meta.properties is moved first, because no node can start without it.
 func QuorumFiles() []string {
 	return []string{"meta.properties", "__cluster_metadata-0", "bootstrap.checkpoint"}
 }
 
-// Inside is where an Archive action keeps those files when their folder cannot be
-// renamed, as the mount point of a volume: a folder in it. A controller looks at no
-// folder beside its log, and a broker refuses one of this name: it is no partition's.
+// Inside returns the subdirectory to which an Archive action moves the QuorumFiles if the log
+// directory cannot be renamed, for example because it is a mount point. A controller ignores
+// directories next to its metadata log, and a broker rejects this one because its name is not a
+// partition name.
 func (a Action) Inside() string {
 	name := "migrator-reverted"
 	if len(a.Argv) > 0 {

@@ -7,7 +7,7 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// byHand marks the actions on nodes that a person drives.
+// byHand marks the actions on manual nodes, which an operator performs.
 func (b *Builder) byHand(s plan.Step) plan.Step {
 	s.Actions = slices.Clone(s.Actions)
 	for i, a := range s.Actions {
@@ -20,8 +20,8 @@ func (b *Builder) byHand(s plan.Step) plan.Step {
 	return s
 }
 
-// formatOf is the format command of a controller. A person who drives one need
-// not name it: it is Kafka's own.
+// formatOf returns a controller's format command. For a manual node, it defaults to
+// kafka-storage.sh.
 func formatOf(n config.Node, quorumMode string) []string {
 	if len(n.Commands.Format) > 0 || !n.Access.IsManual() {
 		return n.Commands.Format

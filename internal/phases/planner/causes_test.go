@@ -22,7 +22,7 @@ func TestWording_FormerController(t *testing.T) {
 
 func TestWording_LostDynamicConfig(t *testing.T) {
 	dynamic := []configgen.Dynamic{{Key: "log.retention.ms", Value: "-1"}}
-	if got := unfit([]byte("log.retention.hours=168\n"), cluster.ZKMigrating, cluster.KRaft, dynamic, configgen.Quorum{}); !strings.HasPrefix(got, "would lose an effective config: log.retention.ms is -1") {
+	if got := dynamicConfigConflict([]byte("log.retention.hours=168\n"), cluster.ZKMigrating, cluster.KRaft, dynamic, configgen.Quorum{}); !strings.HasPrefix(got, "would lose an effective config: log.retention.ms is -1") {
 		t.Errorf("got %q", got)
 	}
 }

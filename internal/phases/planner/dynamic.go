@@ -12,14 +12,14 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// Contents answers a kept file by its SHA-256.
+// Contents returns a stored file by its SHA-256.
 type Contents func(sha string) ([]byte, error)
 
-// dynamic are the settings that a broker's new file must know of: none where
-// its mode reads them before anything else, nor on a way back. A broker that
-// runs in KRaft mode with its file is left alone unless it would lose something
-// at its next start.
-func (b *Builder) dynamic(n config.Node, mode cluster.Mode, current []byte) ([]configgen.Dynamic, error) {
+// dynamicConfigs returns the dynamic configs that a broker's new properties file must account for.
+// It returns none for a revert or for ZooKeeper mode, in which a broker reads them first. A file
+// that is already in KRaft mode stays unchanged unless the broker would lose a config at its next
+// start.
+func (b *Builder) dynamicConfigs(n config.Node, mode cluster.Mode, current []byte) ([]configgen.Dynamic, error) {
 	if n.Role != cluster.Broker || mode == cluster.ZK || b.Back {
 		return nil, nil
 	}
@@ -37,8 +37,8 @@ func (b *Builder) dynamic(n config.Node, mode cluster.Mode, current []byte) ([]c
 	return found, nil
 }
 
-// writtenAs are the dynamic settings that an approved file was made with: what a
-// running plan is compared by, whatever somebody has set since.
+// writtenAs returns the dynamic configs from which an approved file was rendered. A running plan is
+// compared using these values, even if they have changed since.
 func writtenAs(step plan.Step, a plan.Action, contents Contents) ([]configgen.Dynamic, error) {
 	var out []configgen.Dynamic
 	for _, d := range step.Diffs {
@@ -65,9 +65,9 @@ func writtenAs(step plan.Step, a plan.Action, contents Contents) ([]configgen.Dy
 	return out, nil
 }
 
-// Lossy lists what brokers would lose that start with the files that the running
-// plan is still to write, and which of them would not start: an earlier release
-// did not know of dynamic settings, and they can change while a plan runs.
+// Lossy lists the brokers that would lose a config, or fail to start, with the files that the
+// running plan has yet to write. Dynamic configs can change while a plan runs, and plans from
+// earlier releases ignored them.
 func Lossy(s record.State, m config.Migration, snap facts.Snapshot, contents Contents) []string {
 	all, known := snap.Dynamic.Get()
 	if s.Run == nil || s.Run.Plan.Revert || s.Onward || !known {
@@ -88,10 +88,10 @@ func Lossy(s record.State, m config.Migration, snap facts.Snapshot, contents Con
 			}
 			content, err := contents(a.After)
 			if err != nil {
-				continue // it cannot be written either
+				continue // the write action will fail too
 			}
 			now, _ := snap.Files[*a.Node].Get()
-			if why := unfit(content, now.Mode, step.Mode, configgen.EffectiveDynamic(*a.Node, all), q); why != "" {
+			if why := dynamicConfigConflict(content, now.Mode, step.Mode, configgen.EffectiveDynamic(*a.Node, all), q); why != "" {
 				out = append(out, fmt.Sprintf("%s: the approved properties file of broker %d %s", step.ID, *a.Node, why))
 			}
 		}
@@ -99,10 +99,10 @@ func Lossy(s record.State, m config.Migration, snap facts.Snapshot, contents Con
 	return slices.Clip(out)
 }
 
-// unfit says why a broker whose file is in mode now must not start with another
-// file in mode next; "" when it may. One that runs in KRaft mode has shown that
-// it starts beside its dynamic settings.
-func unfit(file []byte, now, next cluster.Mode, dynamic []configgen.Dynamic, q configgen.Quorum) string {
+// dynamicConfigConflict explains why a broker in mode now must not start with file in mode next, or
+// returns "" if it may. A broker that already runs in KRaft mode is known to start with its dynamic
+// configs.
+func dynamicConfigConflict(file []byte, now, next cluster.Mode, dynamic []configgen.Dynamic, q configgen.Quorum) string {
 	if len(dynamic) == 0 {
 		return ""
 	}
@@ -118,7 +118,7 @@ func unfit(file []byte, now, next cluster.Mode, dynamic []configgen.Dynamic, q c
 		}
 	}
 	if next != cluster.KRaft {
-		return "" // it reads them before its file counts
+		return "" // the broker reads its dynamic configs before the file's values apply
 	}
 	if lost, err := configgen.Losses(file, dynamic); err == nil && len(lost) > 0 {
 		return "would lose an effective config: " + lost[0]

@@ -8,9 +8,9 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// BenchmarkImpactOfAThousandBatches is what a plan for a thousand brokers asks of
-// 200,000 partitions, each time it is made again.
-func BenchmarkImpactOfAThousandBatches(b *testing.B) {
+// BenchmarkImpact_ThousandBatches measures the impact analysis for 1,000 brokers and 200,000
+// partitions, which runs each time a plan is rebuilt.
+func BenchmarkImpact_ThousandBatches(b *testing.B) {
 	const brokers, partitions = 1000, 200_000
 	md, minISR := facts.Metadata{}, map[string]int{}
 	for i := range partitions {

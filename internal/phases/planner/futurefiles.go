@@ -9,14 +9,14 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// FutureFile is a file that a node is going to get.
+// FutureFile is a properties file that a later plan will write.
 type FutureFile struct {
 	Mode cluster.Mode
-	File []byte // with its secrets
+	File []byte // includes secrets
 }
 
-// FutureFiles are those that later plans write, by node, each made from the one
-// before. What cannot be made is left out: no plan can be made then.
+// FutureFiles returns the files that later plans write, by node. Each is rendered from the previous
+// one. A file that cannot be rendered is omitted, because its plan cannot be built either.
 func FutureFiles(m config.Migration, snap facts.Snapshot, k *Memo) map[int32][]FutureFile {
 	b := Builder{In: Inputs{Migration: m, Snapshot: snap, Memo: k}}
 	out := map[int32][]FutureFile{}
@@ -30,7 +30,7 @@ func FutureFiles(m config.Migration, snap facts.Snapshot, k *Memo) map[int32][]F
 			modes[0] = cluster.KRaftMigrating
 		}
 		if at := slices.Index(modes, file.Mode); file.Exists && at >= 0 {
-			modes = modes[at+1:] // it has come so far already
+			modes = modes[at+1:] // skip the modes that the node has already reached
 		}
 		before, content := file.SHA256, file.Content
 		for _, mode := range modes {
@@ -45,22 +45,22 @@ func FutureFiles(m config.Migration, snap facts.Snapshot, k *Memo) map[int32][]F
 	return out
 }
 
-// FilesFor are the files with which nodes first start a series of Kafka. A node whose file
-// cannot be rendered yet is left out.
+// FilesFor returns the file with which each node first starts a Kafka release series. It omits
+// nodes whose file cannot be rendered yet.
 func FilesFor(m config.Migration, snap facts.Snapshot, series string, k *Memo) map[int32][]byte {
 	future := FutureFiles(m, snap, k)
 	out := map[int32][]byte{}
 	for _, n := range m.Nodes {
 		file, _ := snap.Files[n.ID].Get()
 		content, mode, edit := file.Content, file.Mode, configgen.ForKafka4
-		switch coming := future[n.ID]; {
+		switch pending := future[n.ID]; {
 		case series == cluster.Bridge && m.Route != config.Express:
 			edit = configgen.PinProtocol
-		case series == cluster.Bridge && len(coming) > 0:
-			out[n.ID] = coming[0].File
+		case series == cluster.Bridge && len(pending) > 0:
+			out[n.ID] = pending[0].File
 			continue
-		case len(coming) > 0:
-			content, mode = coming[len(coming)-1].File, coming[len(coming)-1].Mode
+		case len(pending) > 0:
+			content, mode = pending[len(pending)-1].File, pending[len(pending)-1].Mode
 		}
 		if content == nil || edit == configgen.ForKafka4 && (series == cluster.Bridge || mode != cluster.KRaft) {
 			continue

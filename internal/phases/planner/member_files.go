@@ -73,7 +73,7 @@ func (b *memberBuilder) withDynamicConfigs(file []byte, now, next cluster.Mode) 
 	if next == cluster.KRaft && len(lost) > 0 {
 		file, err = b.renderer(b.peers()).convert(b.node, file, next)
 	}
-	if why := unfit(file, now, next, dynamic, quorumOf(b.In.Migration)); err == nil && next != cluster.ZK && why != "" {
+	if why := dynamicConfigConflict(file, now, next, dynamic, quorumOf(b.In.Migration)); err == nil && next != cluster.ZK && why != "" {
 		err = fmt.Errorf("the properties file of broker %d %s", b.node.ID, why)
 	}
 	return file, err

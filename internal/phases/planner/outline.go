@@ -13,73 +13,73 @@ import (
 	"migrator/internal/phases/restartorder"
 )
 
-// Route is all plans that are left, in short: their files cannot be made yet.
+// Route summarizes the remaining plans, whose files cannot be rendered yet.
 type Route struct {
 	Name            string  `json:"name"`
-	Closed          string  `json:"closed"` // why this cluster cannot take it; empty: it can
+	Closed          string  `json:"closed"` // why the cluster cannot use this route, or empty
 	Legs            []Leg   `json:"plans"`
 	BrokerRestarts  int     `json:"restarts_of_each_broker"`
-	RestartsToKRaft int     `json:"restarts_to_kraft"` // those before finalize
-	Seconds         float64 `json:"seconds"`           // without waiting
+	RestartsToKRaft int     `json:"restarts_to_kraft"` // restarts before finalize
+	Seconds         float64 `json:"seconds"`           // excludes waiting time
 }
 
-// Leg is one of its plans.
+// Leg is one plan of a Route.
 type Leg struct {
 	Plan        string  `json:"plan"`
 	What        string  `json:"what"`
 	Brokers     int     `json:"broker_restarts"`
 	Controllers int     `json:"controller_restarts"`
 	Seconds     float64 `json:"seconds"`
-	WaitSeconds float64 `json:"wait_seconds"` // a soak, or a watch for clients
-	Rest        bool    `json:"rest"`         // one may rest after it
-	Final       bool    `json:"final"`        // it cannot be taken back
+	WaitSeconds float64 `json:"wait_seconds"` // time spent soaking or watching for clients
+	Rest        bool    `json:"rest"`         // the cluster may stay in the resulting state
+	Final       bool    `json:"final"`        // irreversible
 	Optional    bool    `json:"optional"`
 	WayBack     string  `json:"way_back"`
 }
 
-// Outline sums up rows for a cluster on the route of its migration. restart is what a
-// broker takes from its stop until it is in sync.
-func Outline(m config.Migration, snap facts.Snapshot, rows []catalog.Plan, restart time.Duration) Route {
+// Outline summarizes catalog entries for the migration's route. restart is the time from a broker's
+// stop until it is back in sync.
+func Outline(m config.Migration, snap facts.Snapshot, entries []catalog.Plan, restart time.Duration) Route {
 	b := Builder{In: Inputs{Migration: m, Snapshot: snap}}
-	out := Route{Name: m.Route, Legs: []Leg{}, Closed: b.closed()}
-	for _, row := range rows {
-		l := b.leg(row, restart)
+	out := Route{Name: m.Route, Legs: []Leg{}, Closed: b.routeBlocker()}
+	for _, entry := range entries {
+		l := b.outlinePlan(entry, restart)
 		out.Legs, out.Seconds = append(out.Legs, l), out.Seconds+l.Seconds
 		if l.Brokers == 0 {
 			continue
 		}
-		if out.BrokerRestarts++; row.To != cluster.Finalize {
+		if out.BrokerRestarts++; entry.To != cluster.Finalize {
 			out.RestartsToKRaft++
 		}
 	}
 	return out
 }
 
-func (b *Builder) leg(row catalog.Plan, restart time.Duration) Leg {
+func (b *Builder) outlinePlan(entry catalog.Plan, restart time.Duration) Leg {
 	m := b.In.Migration
-	l := Leg{Plan: row.Name, What: catalog.Summary(row.Name), Rest: row.To != cluster.Hybrid, Final: row.Confirm, Optional: row.Optional, WayBack: wayBack(m, row)}
-	if version := m.Installs(row.Installs); row.Journey && version != "" {
+	l := Leg{Plan: entry.Name, What: catalog.Summary(entry.Name), Rest: entry.To != cluster.Hybrid, Final: entry.Confirm, Optional: entry.Optional, WayBack: describeRevert(m, entry)}
+	if version := m.Installs(entry.Installs); entry.Journey && version != "" {
 		l.What = "Kafka " + version
-	} else if version != "" && row.To == cluster.Load && m.Route == config.Express {
+	} else if version != "" && entry.To == cluster.Load && m.Route == config.Express {
 		l.What += ", with Kafka " + version
 	}
-	proving := time.Duration(m.Gates.GoodPolls-1)*m.Gates.PollInterval + b.pollDelay()
-	for _, s := range row.Steps {
+	gateDelay := time.Duration(m.Gates.GoodPolls-1)*m.Gates.PollInterval + b.pollDelay()
+	for _, s := range entry.Steps {
 		each, _ := typical(s.Kind)
 		times := 1
 		switch {
 		case s.Kind == plan.Roll && s.Role == cluster.Broker:
-			l.Brokers, times, each = len(m.Inventory().Brokers), len(b.forecast(m, s.Step, cluster.IDs(m.Inventory().Brokers))), (restart + proving + m.Roll.WarmUp).Seconds()
+			l.Brokers, times, each = len(m.Inventory().Brokers), len(b.forecast(m, s.Step, cluster.IDs(m.Inventory().Brokers))), (restart + gateDelay + m.Roll.WarmUp).Seconds()
 		case s.Kind == plan.Roll:
 			times = len(restartorder.Batches(b.In.Migration, b.In.Snapshot, s.Role))
 			l.Controllers += times
-		case s.Kind == plan.DrillStep && row.To == m.Drill.Phase:
+		case s.Kind == plan.DrillStep && entry.To == m.Drill.Phase:
 			times = len(m.Drill.Kinds)
 			l.Controllers += times
 		case s.Kind == plan.DrillStep:
 			times = 0
 		case s.Kind == plan.SoakEnd:
-			l.WaitSeconds = m.Soak(row.To).Seconds()
+			l.WaitSeconds = m.Soak(entry.To).Seconds()
 		case s.Kind == plan.Watch:
 			l.WaitSeconds = m.WatchClients.Seconds()
 		case s.Kind == plan.Retire:
@@ -90,28 +90,28 @@ func (b *Builder) leg(row catalog.Plan, restart time.Duration) Leg {
 	return l
 }
 
-func wayBack(m config.Migration, row catalog.Plan) string {
+func describeRevert(m config.Migration, entry catalog.Plan) string {
 	switch {
-	case row.Back != "" && row.Journey:
-		return "to Kafka " + m.Before(row.Installs)
-	case row.Back != "" && m.Route == config.Express:
+	case entry.Back != "" && entry.Journey:
+		return "to Kafka " + m.Before(entry.Installs)
+	case entry.Back != "" && m.Route == config.Express:
 		return "to ZooKeeper and Kafka " + m.Kafka.Version
-	case row.Back != "":
+	case entry.Back != "":
 		return "to ZooKeeper"
-	case row.Name == catalog.Protocol:
+	case entry.Name == catalog.Protocol:
 		return "ENDS: no revert to the previous Kafka version"
-	case row.Name == catalog.Features:
+	case entry.Name == catalog.Features:
 		return "ENDS: no revert to Kafka " + m.Bridge()
-	case row.Journey:
+	case entry.Journey:
 		return "none"
 	default:
 		return "ENDS: no revert to ZooKeeper"
 	}
 }
 
-// closed says why the brokers cannot migrate at the protocol version that they have, as
-// the express route wants. Preflight has a finding for each of these.
-func (b *Builder) closed() string {
+// routeBlocker explains why the brokers cannot migrate at their current protocol version, as the
+// express route requires, or returns "". Preflight has a finding for each reason.
+func (b *Builder) routeBlocker() string {
 	m := b.In.Migration
 	if m.Route != config.Express {
 		return ""

@@ -10,7 +10,8 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// Render answers the hashes before and after, and the redacted diff.
+// Render renders a node's properties file for a mode. It returns the old and new hashes and the
+// redacted diff.
 func (b *Builder) Render(n config.Node, mode cluster.Mode) (before, after string, diff plan.Diff, err error) {
 	f := b.In.Snapshot.Files[n.ID]
 	file, ok := f.Get()
@@ -33,23 +34,23 @@ func (b *Builder) Render(n config.Node, mode cluster.Mode) (before, after string
 	return before, out.After, out.Diff, nil
 }
 
-// AsEarlier renders as the releases did that configgen.Settings.Earlier means.
+// AsEarlier returns a Builder that renders like earlier releases; see configgen.Settings.Earlier.
 func (b Builder) AsEarlier() *Builder {
 	b.earlier = true
 	return b.withholdingNothing()
 }
 
-// withholdingNothing renders as the releases did that copied one broker's credentials. The gate
-// controller-logins finds out whether they work.
+// withholdingNothing returns a Builder that copies one broker's credentials, as earlier releases
+// did. The controller-logins gate checks whether they work.
 func (b Builder) withholdingNothing() *Builder {
 	b.copiesAll = true
 	return &b
 }
 
-// RenderFrom makes a node's file for a mode out of a content; before is its
-// SHA-256, empty when there is no file yet.
+// RenderFrom renders a node's file for a mode from its current content. before is the SHA-256 of
+// that content, or empty if the file does not exist yet.
 func (b *Builder) RenderFrom(n config.Node, mode cluster.Mode, before string, current []byte) (rendered, error) {
-	dynamic, err := b.dynamic(n, mode, current)
+	dynamic, err := b.dynamicConfigs(n, mode, current)
 	if err != nil {
 		return rendered{}, err
 	}
@@ -57,7 +58,7 @@ func (b *Builder) RenderFrom(n config.Node, mode cluster.Mode, before string, cu
 }
 
 func (b *Builder) RenderWith(n config.Node, mode cluster.Mode, before string, current []byte, dynamic []configgen.Dynamic) (rendered, error) {
-	shared, err := b.shared()
+	shared, err := b.loadCommon()
 	if err != nil {
 		return rendered{}, err
 	}
@@ -74,13 +75,13 @@ func (b *Builder) RenderWith(n config.Node, mode cluster.Mode, before string, cu
 	return b.In.Memo.render(key, n, current, settings)
 }
 
-// common is what every rendering of a plan takes from the files of others.
+// common contains the values from the brokers' files that all renderings of a plan share.
 type common struct {
 	settings    configgen.Settings
-	firstBroker string // SHA-256 of the file the inter-broker settings are from
+	firstBroker string // SHA-256 of the file that supplied the inter-broker configs
 }
 
-func (b *Builder) shared() (common, error) {
+func (b *Builder) loadCommon() (common, error) {
 	if b.common != nil {
 		return *b.common, nil
 	}
@@ -108,19 +109,21 @@ func (b *Builder) shared() (common, error) {
 
 func quorumOf(m config.Migration) configgen.Quorum {
 	return configgen.Quorum{Mode: m.Quorum.Mode, ListenerName: m.Quorum.Listener.Name, ListenerProtocol: m.Quorum.Listener.Protocol,
-		Mechanism: mechanism(m.Quorum.SASL), Voters: m.Inventory().Controllers}
+		Mechanism: saslMechanism(m.Quorum.SASL), Voters: m.Inventory().Controllers}
 }
 
-// mechanism is with which this program logs in to controllers, and so every node.
-func mechanism(s *config.SASL) string {
+// saslMechanism returns the mechanism with which migrator, and therefore every node, authenticates
+// to the controllers.
+func saslMechanism(s *config.SASL) string {
 	if s == nil {
 		return ""
 	}
 	return s.Mechanism
 }
 
-// agreedIBP is the inter.broker.protocol.version in effect, which controllers
-// are formatted with: another one and no broker can ever register (UNSUPPORTED_VERSION).
+// agreedIBP returns the effective inter.broker.protocol.version, on which all brokers must agree.
+// Controllers are formatted with it, because no broker could register with any other version
+// (UNSUPPORTED_VERSION).
 func (b *Builder) agreedIBP() (string, error) {
 	var agreed string
 	for _, n := range b.In.Migration.Inventory().Brokers {
@@ -130,7 +133,7 @@ func (b *Builder) agreedIBP() (string, error) {
 			return "", fmt.Errorf("cannot read the properties file of broker %d: %s", n.ID, f.Cause())
 		}
 		if file.Mode == cluster.KRaft {
-			continue // it has none any more
+			continue // a KRaft broker has no inter.broker.protocol.version
 		}
 		v, err := b.In.Memo.IBP(file, b.In.Migration.Kafka.Version)
 		if err != nil {

@@ -16,12 +16,12 @@ import (
 	"migrator/internal/phases/upgrade"
 )
 
-func (b *Builder) journey() upgrade.Cluster {
+func (b *Builder) upgradeCluster() upgrade.Cluster {
 	return upgrade.Cluster{Migration: b.In.Migration, State: record.State{Software: b.In.Software}, Snapshot: b.In.Snapshot}
 }
 
-// install is the action that gives a node the software of this plan; ok is false where
-// it needs none. file is the SHA-256 of what it is going to start with.
+// install returns the action that installs this plan's Kafka version on a node. ok is false if the
+// node does not need it. file is the SHA-256 of the properties file that the node will start with.
 func (b *Builder) install(n config.Node, file string) (a plan.Action, ok bool) {
 	m, series := b.In.Migration, b.In.Plan.Installs
 	s, ok := n.SoftwareOf(series)
@@ -37,28 +37,30 @@ func (b *Builder) install(n config.Node, file string) (a plan.Action, ok bool) {
 	if first {
 		return a, !b.Back && !b.In.Snapshot.API[n.ID].Known()
 	}
-	has, _ := b.journey().Has(n.ID, a.Version, other)
-	return a, !has && (!b.Back || b.In.Plan.Journey || b.cameWithMigration(b.Contents[file]))
+	has, _ := b.upgradeCluster().Has(n.ID, a.Version, other)
+	return a, !has && (!b.Back || b.In.Plan.Journey || b.needsDowngrade(b.Contents[file]))
 }
 
-// cameWithMigration says that a broker loses 3.9 as it gets this file back: its original,
-// on the express route. With one that names no protocol version 3.9 would raise it.
-func (b *Builder) cameWithMigration(file []byte) bool {
+// needsDowngrade reports whether a broker must be downgraded from 3.9 when this file is restored.
+// That applies to its original file on the express route, and to a file without a protocol version,
+// because 3.9 would raise the version.
+func (b *Builder) needsDowngrade(file []byte) bool {
 	m := b.In.Migration
 	mode, _ := configgen.Mode(file, cluster.Broker)
 	return mode == cluster.ZK && !configgen.Outgrew(file, m.Kafka.Version) && (m.Route == config.Express || configgen.Pinned(file) == "")
 }
 
-// stageInstalls gives a step's installs a stage of their own, and has them proven.
+// stageInstalls moves a step's install actions into their own stage and adds the gate that verifies
+// them.
 func (b *Builder) stageInstalls(step *plan.Step, stage int) {
 	if len(step.Installs()) == 0 {
 		return
 	}
-	const start = 3 // once the others have made room
+	const start = 3 // stage of the start action after the shift below
 	for i, a := range step.Actions {
 		switch n, _ := b.In.Migration.Node(*a.Node); {
 		case a.Kind == plan.Install && n.Access.IsManual():
-			step.Actions[i].Stage = start // nothing shows it but that the node runs with it
+			step.Actions[i].Stage = start // a manual install can be verified only on the running node
 		case a.Kind == plan.Install:
 			step.Actions[i].Stage = stage
 		case a.Stage >= stage:
@@ -68,10 +70,10 @@ func (b *Builder) stageInstalls(step *plan.Step, stage int) {
 	step.Done = append(slices.Clone(step.Done), gates.VersionReached)
 }
 
-// into ends the sentence of a restart.
+// into returns the end of a restart step's description, such as the target version and mode.
 func (b *Builder) into(step plan.Step) string {
 	text := ""
-	for _, version := range step.Installs() { // one for all
+	for _, version := range step.Installs() { // all nodes get the same version
 		text = " with Kafka " + version
 	}
 	switch {
@@ -84,7 +86,7 @@ func (b *Builder) into(step plan.Step) string {
 	}
 }
 
-// check adds a step that only looks, where the cluster needs it.
+// check adds a step of kind Check if the cluster needs it.
 func (b *Builder) check(s catalog.Step) {
 	if s.ID != catalog.FindSoftware {
 		follows := plan.Roll

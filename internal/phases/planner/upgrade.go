@@ -16,7 +16,8 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// Edited answers a node's file before and after an edit, by hash, and the redacted diff.
+// Edited applies an edit to a node's properties file. It returns the old and new hashes and the
+// redacted diff.
 func (b *Builder) Edited(n config.Node, edit configgen.Edit) (before, after string, diff plan.Diff, err error) {
 	f, m := b.In.Snapshot.Files[n.ID], b.In.Migration
 	file, ok := f.Get()
@@ -35,9 +36,9 @@ func (b *Builder) Edited(n config.Node, edit configgen.Edit) (before, after stri
 	return file.SHA256, out.After, out.Diff, nil
 }
 
-// editOf is what a step of a journey's plan changes in files.
-func editOf(row catalog.Plan, step plan.Step) configgen.Edit {
-	for _, s := range row.Steps {
+// editOf returns the edit that a step of an upgrade plan applies to properties files.
+func editOf(entry catalog.Plan, step plan.Step) configgen.Edit {
+	for _, s := range entry.Steps {
 		if s.Kind == step.Kind {
 			return s.Edit
 		}
@@ -45,28 +46,28 @@ func editOf(row catalog.Plan, step plan.Step) configgen.Edit {
 	return ""
 }
 
-// upgradeRoll restarts nodes in the mode that they have.
+// upgradeRoll adds a rolling restart that keeps the nodes in their current mode.
 func (b *Builder) upgradeRoll(s catalog.Step) error {
 	err := b.Roll(s, func(n config.Node, _ cluster.Mode) (string, string, plan.Diff, error) { return b.Edited(n, s.Edit) })
 	if err != nil || s.Role != cluster.Broker || len(b.Steps) == 0 {
 		return err
 	}
-	// They are about the whole plan, and stand at its top.
+	// These warnings apply to the entire plan, so they go on its first step.
 	var warnings []string
 	switch s.Edit {
 	case configgen.ForKafka4:
-		warnings, err = b.on4()
+		warnings, err = b.kafka4Warnings()
 	case configgen.PinProtocol:
 		warnings = NewDefaults(b.In.Migration, b.In.Snapshot)
 	case configgen.RaiseProtocol:
-		warnings = b.oldFormats()
+		warnings = b.messageFormatWarnings()
 	default:
 	}
 	b.Steps[0].Warnings = append(b.Steps[0].Warnings, warnings...)
 	return err
 }
 
-// edit writes the files of nodes that go on running.
+// edit adds a step that writes properties files without restarting the nodes.
 func (b *Builder) edit(s catalog.Step) error {
 	for _, n := range b.In.Migration.Nodes {
 		if s.Role != "" && n.Role != s.Role {
@@ -78,7 +79,7 @@ func (b *Builder) edit(s catalog.Step) error {
 		}
 		if before != after {
 			s.Batch, s.Diffs = append(s.Batch, n.ID), append(s.Diffs, diff)
-			s.Actions = append(s.Actions, plan.Action{ID: fmt.Sprintf("write-%d", n.ID), Kind: plan.Write, Stage: len(s.Actions) / writesAtOnce, Node: &n.ID, Path: n.Properties, Before: before, After: after})
+			s.Actions = append(s.Actions, plan.Action{ID: fmt.Sprintf("write-%d", n.ID), Kind: plan.Write, Stage: len(s.Actions) / maxConcurrentWrites, Node: &n.ID, Path: n.Properties, Before: before, After: after})
 		}
 	}
 	if len(s.Batch) > 0 {
@@ -87,21 +88,21 @@ func (b *Builder) edit(s catalog.Step) error {
 	return nil
 }
 
-// writesAtOnce keeps a thousand brokers from being written to in the same moment.
-const writesAtOnce = 16
+// maxConcurrentWrites limits how many nodes' files are written at the same time.
+const maxConcurrentWrites = 16
 
 func (b *Builder) raise(s catalog.Step) error {
-	levels, err := b.journey().Raises(b.In.Plan.Name)
+	levels, err := b.upgradeCluster().Raises(b.In.Plan.Name)
 	if err != nil || len(levels) == 0 {
 		return err
 	}
-	var said []string
+	var descriptions []string
 	s.Actions = []plan.Action{{ID: "validate-features", Kind: plan.ValidateFeatures}}
 	for i, l := range levels {
-		said = append(said, fmt.Sprintf("%s from level %d to %d", l.Feature, l.From, l.To))
+		descriptions = append(descriptions, fmt.Sprintf("%s from level %d to %d", l.Feature, l.From, l.To))
 		s.Actions = append(s.Actions, plan.Action{ID: "raise-" + l.Feature, Kind: plan.RaiseFeature, Stage: i + 1, Feature: l.Feature, Level: l.To})
 	}
-	s.Sentence = "raise " + strings.Join(said, ", ")
+	s.Sentence = "raise " + strings.Join(descriptions, ", ")
 	if b.In.Plan.Name == catalog.Features {
 		s.Warnings = []string{"Other features stay disabled; you can enable them with kafka-features.sh. Before you enable eligible.leader.replicas.version, note that it removes per-broker min.insync.replicas values and sets one cluster-wide value."}
 		if former := FormerControllers(b.In.Migration, b.In.Snapshot); former != "" {
@@ -123,13 +124,14 @@ func FormerControllers(m config.Migration, snap facts.Snapshot) string {
 	return "the former controller " + humanize.Numbers(ids) + " is still registered; start a controller with that node.id and the new Kafka version once, as an observer, to update the registration"
 }
 
-// zooKeeperServes says that a backup is possible, or may be.
+// zooKeeperServes reports whether ZooKeeper may still be serving, so that a backup can be
+// attempted.
 func (b *Builder) zooKeeperServes() bool {
 	members, _ := b.In.Snapshot.Ensemble.Get()
 	return !facts.ZooKeeperEnded(members)
 }
 
-func (b *Builder) zooKeeperOff() bool {
+func (b *Builder) isZooKeeperOff() bool {
 	members, _ := b.In.Snapshot.Ensemble.Get()
 	return facts.ZooKeeperOff(members)
 }
@@ -137,11 +139,11 @@ func (b *Builder) zooKeeperOff() bool {
 func (b *Builder) retire(s catalog.Step) {
 	zk := b.In.Migration.ZooKeeper
 	s.Warnings = catalog.Elsewhere()
-	if !b.zooKeeperOff() && !b.zooKeeperServes() {
+	if !b.isZooKeeperOff() && !b.zooKeeperServes() {
 		s.Warnings = append([]string{"ZooKeeper has lost its majority, so this plan takes no final backup. To get one, start the stopped servers first."}, s.Warnings...)
 	}
 	switch {
-	case b.zooKeeperOff():
+	case b.isZooKeeperOff():
 		s.Sentence = "check that ZooKeeper stays stopped; a final backup is no longer possible"
 	case len(zk.Retire.Servers) == 0:
 		s.Sentence = "wait until an operator has stopped every server of " + zk.Connect + "; set zookeeper.retire.stop to automate this"

@@ -15,31 +15,34 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// places gathers where the same thing is so: sixty brokers have one file.
-type places map[string][]string
+// warningGroups maps a warning to its locations, because many brokers have the same file.
+type warningGroups map[string][]string
 
-func (p places) add(what, where string) { p[what] = append(p[what], sanitize.Line(where)) }
+func (p warningGroups) add(warning, location string) {
+	p[warning] = append(p[warning], sanitize.Line(location))
+}
 
-// mostPlaces are named for one thing; preflight names all.
-const mostPlaces = 20
+// maxLocations limits the locations listed for one warning. Preflight lists all of them.
+const maxLocations = 20
 
-func (p places) said() []string {
+func (p warningGroups) lines() []string {
 	var out []string
-	for _, what := range slices.Sorted(maps.Keys(p)) {
-		where := p[what]
-		if more := len(where) - mostPlaces; more > 0 {
-			where = append(where[:mostPlaces], fmt.Sprintf("and %d more", more))
+	for _, warning := range slices.Sorted(maps.Keys(p)) {
+		locations := p[warning]
+		if more := len(locations) - maxLocations; more > 0 {
+			locations = append(locations[:maxLocations], fmt.Sprintf("and %d more", more))
 		}
-		out = append(out, fmt.Sprintf("%s (%s)", sanitize.Line(what), strings.Join(where, ", ")))
+		out = append(out, fmt.Sprintf("%s (%s)", sanitize.Line(warning), strings.Join(locations, ", ")))
 	}
 	return out
 }
 
-// on4 names what Kafka 4.x reads differently. What it refuses in a file is an error;
-// elsewhere a gate watches that, for it can be set at any time.
-func (b *Builder) on4() ([]string, error) {
+// kafka4Warnings lists the configs that Kafka 4.x interprets differently. A rejected config in a
+// properties file is an error. A gate checks the other configs, because they can change at any
+// time.
+func (b *Builder) kafka4Warnings() ([]string, error) {
 	version := b.In.Migration.Installs(cluster.Series4)
-	differs, refused, set := places{}, places{}, map[string]int{}
+	differs, rejected, set := warningGroups{}, warningGroups{}, map[string]int{}
 	for _, n := range b.In.Migration.Nodes {
 		_, after, _, err := b.Edited(n, configgen.ForKafka4)
 		if err != nil {
@@ -52,7 +55,7 @@ func (b *Builder) on4() ([]string, error) {
 		for _, key := range doc.Keys() {
 			value, _ := doc.Value(key)
 			if d, ok := configdef.On4(version, configdef.Broker, key, value); d.Refused {
-				refused.add(key+" "+d.What, n.Name())
+				rejected.add(key+" "+d.What, n.Name())
 			} else if ok {
 				differs.add(key+" "+d.What, n.Name())
 			}
@@ -61,8 +64,8 @@ func (b *Builder) on4() ([]string, error) {
 			}
 		}
 	}
-	if len(refused) > 0 {
-		return nil, fmt.Errorf("on Kafka 4.x, %s: set a different value under the node's `settings` in migrations.yaml, and restart the service", strings.Join(refused.said(), "; "))
+	if len(rejected) > 0 {
+		return nil, fmt.Errorf("on Kafka 4.x, %s: set a different value under the node's `settings` in migrations.yaml, and restart the service", strings.Join(rejected.lines(), "; "))
 	}
 	l, _ := b.In.Snapshot.Log.Get()
 	for _, d := range gates.DifferentOn4(version, l.Image) {
@@ -72,7 +75,7 @@ func (b *Builder) on4() ([]string, error) {
 	for key := range l.Image.BrokerDefaults {
 		set[key] = brokers
 	}
-	return slices.Insert(configdef.Changes4(set, brokers), 1, differs.said()...), nil
+	return slices.Insert(configdef.Changes4(set, brokers), 1, differs.lines()...), nil
 }
 
 // NewDefaults describes the defaults that change when the brokers get Kafka 3.9.
@@ -92,10 +95,11 @@ func NewDefaults(m config.Migration, snap facts.Snapshot) []string {
 	return configdef.NewDefaultsSince(m.Kafka.Version, set, len(brokers))
 }
 
-// oldFormats repeats what preflight found of message formats, where it begins to count.
-func (b *Builder) oldFormats() []string {
+// messageFormatWarnings repeats preflight's finding on old message formats for the plan in which it
+// starts to matter.
+func (b *Builder) messageFormatWarnings() []string {
 	p, _ := b.In.Snapshot.Preflight.Get()
-	found := places{}
+	found := warningGroups{}
 	for _, f := range p.Found {
 		for _, place := range f.Places {
 			if f.Code == OldFormats {
@@ -103,8 +107,8 @@ func (b *Builder) oldFormats() []string {
 			}
 		}
 	}
-	return found.said()
+	return found.lines()
 }
 
-// OldFormats is the code of that finding.
+// OldFormats is the code of the preflight finding on old message formats.
 const OldFormats = "MIG444"

@@ -6,7 +6,7 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// Agreed is the first of two approvals of a plan. It is for this digest alone.
+// Agreed is the first of two approvals of a plan. It applies only to this digest.
 type Agreed struct {
 	Plan   string        `json:"plan"`
 	Phase  cluster.Phase `json:"phase"`
@@ -14,7 +14,7 @@ type Agreed struct {
 	Digest string        `json:"digest"`
 }
 
-// Agreement is that approval with who gave it.
+// Agreement is a first approval with its approver, origin and time.
 type Agreement struct {
 	Agreed
 	By   string    `json:"by"`
@@ -22,8 +22,8 @@ type Agreement struct {
 	At   time.Time `json:"at"`
 }
 
-// Lapsed takes the first approval back: its plan has changed since.
+// Lapsed withdraws the first approval because the plan has changed.
 type Lapsed struct {
-	Digest string `json:"digest"` // that was approved
-	Now    string `json:"now"`    // that the plan has
+	Digest string `json:"digest"` // the approved digest
+	Now    string `json:"now"`    // the plan's current digest
 }

@@ -6,7 +6,7 @@ import (
 )
 
 // A migration may be finished by a later release than the one that verified it.
-func TestRecordsOfEveryJournalAreRead(t *testing.T) {
+func TestReadBack_ParsesCurrentAndEarlierFormats(t *testing.T) {
 	want := Records{Acked: 900, ReadBack: 899, Lost: 1}
 	for name, entry := range map[string]string{
 		"of now":                `{"ok":true,"detail":"checked","records":{"acknowledged":900,"read_back":899,"lost":1}}`,

@@ -13,9 +13,9 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// Batches groups nodes: one by one, or by the rack of migrations.yaml where the
-// plan says so (the gate before each batch judges the registered rack's
-// partitions anyway). Controllers always go one at a time.
+// Batches groups the nodes of a role, individually or by rack as migrations.yaml specifies. Either
+// way, the gates before each batch check its actual partitions. Controllers always restart one at a
+// time.
 func Batches(m config.Migration, snap facts.Snapshot, role cluster.Role) [][]config.Node {
 	var nodes []config.Node
 	for _, n := range m.Nodes {
@@ -48,7 +48,7 @@ func Batches(m config.Migration, snap facts.Snapshot, role cluster.Role) [][]con
 	return out
 }
 
-// Racks are as registered where a registration is known, else as configured.
+// Racks returns each broker's registered rack, or its configured rack if no registration is known.
 func Racks(m config.Migration, snap facts.Snapshot) map[int32]string {
 	racks := map[int32]string{}
 	for _, n := range m.Inventory().Brokers {

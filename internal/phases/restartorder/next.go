@@ -12,16 +12,16 @@ import (
 
 // Upcoming is the next step of the plan.
 type Upcoming struct {
-	Step   *plan.Step // nil: there is none, or Why says why it cannot be named yet
+	Step   *plan.Step // nil if no step is left or, with Why set, if it cannot be chosen yet
 	Before []string
-	Why    string // also why it goes first out of its turn, or no other one does
-	// Others are the batches that may go while this one waits, in the plan's order.
+	Why    string // also explains why the step is out of order, or why no batch overtakes it
+	// Others are the batches that may restart while this one waits, in plan order.
 	Others []*plan.Step
 }
 
-// NextStep is the first unfinished step; within a roll, the first unfinished
-// batch that does not hold the role the rule names, read from this snapshot, or
-// the one that goes ahead of it.
+// NextStep returns the first unfinished step. Within a rolling restart, it returns the first
+// unfinished batch without the node that must restart last according to this snapshot, or the batch
+// that overtakes it.
 func NextStep(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead Ahead) Upcoming {
 	if s.Run == nil {
 		return Upcoming{}
@@ -45,7 +45,7 @@ func NextStep(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead 
 		return Upcoming{Why: why}
 	}
 	free := slices.DeleteFunc(slices.Clone(left), func(st *plan.Step) bool { return holder != nil && slices.Contains(st.Batch, *holder) })
-	if urgent := frozenFirst(left, free, snap); urgent != nil {
+	if urgent := urgentBatch(left, free, snap); urgent != nil {
 		return Upcoming{Step: urgent, Before: GatesBefore(s, *urgent)}
 	}
 	if len(free) == 0 {
@@ -62,30 +62,31 @@ func NextStep(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead 
 	return next
 }
 
-// frozenFirst is the batch that no other one may go before; nil when there is none.
-func frozenFirst(left, free []*plan.Step, snap facts.Snapshot) *plan.Step {
-	if i := slices.IndexFunc(left, func(st *plan.Step) bool { return keepsWaiting(*st, snap) }); i >= 0 {
-		return left[i] // the holder too: one more failover is the lesser evil
+// urgentBatch returns the batch that must restart before all others, or nil.
+func urgentBatch(left, free []*plan.Step, snap facts.Snapshot) *plan.Step {
+	if i := slices.IndexFunc(left, func(st *plan.Step) bool { return blocksISRRecovery(*st, snap) }); i >= 0 {
+		return left[i] // even if it contains the controller: an extra failover does less harm
 	}
-	if i := slices.IndexFunc(free, func(st *plan.Step) bool { return cutOff(*st, snap) }); i >= 0 {
+	if i := slices.IndexFunc(free, func(st *plan.Step) bool { return hasDeadChannel(*st, snap) }); i >= 0 {
 		return free[i]
 	}
 	return nil
 }
 
-// cutOff: a broker of the batch can no longer reach the controller. While it
-// runs, no replica comes back into the ISR of what it leads, so it goes first.
-func cutOff(st plan.Step, snap facts.Snapshot) bool {
+// hasDeadChannel reports whether a broker of the batch can no longer reach the controller. No
+// replica can rejoin the ISR of the partitions that it leads, so it restarts first.
+func hasDeadChannel(st plan.Step, snap facts.Snapshot) bool {
 	return slices.ContainsFunc(st.Batch, func(id int32) bool {
 		l, ok := snap.Lines[id].Get()
 		return ok && len(l.DeadChannels) > 0
 	})
 }
 
-// keepsWaiting: such a broker leads a partition that already lacks a replica.
-// Before it no other one may go that has a replica there.
-func keepsWaiting(st plan.Step, snap facts.Snapshot) bool {
-	if !cutOff(st, snap) {
+// blocksISRRecovery reports whether the batch has a dead controller channel and leads an
+// under-replicated partition. No other broker with a replica of that partition may restart before
+// it.
+func blocksISRRecovery(st plan.Step, snap facts.Snapshot) bool {
+	if !hasDeadChannel(st, snap) {
 		return false
 	}
 	partitions, _ := snap.Partitions().Get()
@@ -94,9 +95,10 @@ func keepsWaiting(st plan.Step, snap facts.Snapshot) bool {
 	})
 }
 
-// GatesBefore are the gates before a step. The last batch of a roll in ZooKeeper mode has the
-// controller, whose successor reads the znodes. That of load also wants every
-// other broker ready: the copy begins as soon as it registers.
+// GatesBefore returns the gates that must pass before a step. The last batch of a ZooKeeper-mode
+// rolling restart contains the controller, whose successor reads the znodes. The last batch of load
+// also requires every other broker to be ready, because the metadata migration starts as soon as it
+// registers.
 func GatesBefore(s record.State, step plan.Step) []string {
 	if step.Kind == plan.DrillStep { // not in the plan, so that approved digests stay valid
 		return append(slices.Clone(step.Before), gates.NoOtherDown)
@@ -110,7 +112,7 @@ func GatesBefore(s record.State, step plan.Step) []string {
 		}
 	}
 	before := slices.Clone(step.Before)
-	if step.Rule == plan.ZooKeeperCtlLast && (!s.Run.Plan.Revert || s.Run.Plan.Of != "") { // a revert of the migration has just elected one
+	if step.Rule == plan.ZooKeeperCtlLast && (!s.Run.Plan.Revert || s.Run.Plan.Of != "") { // a revert of the migration has just elected a controller
 		before = append(before, gates.TopicIDsStored)
 	}
 	if s.Run.Plan.Phase == cluster.Load {
@@ -119,7 +121,8 @@ func GatesBefore(s record.State, step plan.Step) []string {
 	return before
 }
 
-// RoleHolder names the node that must come last; nil when a rule does not apply.
+// RoleHolder returns the node that must restart last, or nil if no rule applies. If the node cannot
+// be determined, it returns the reason.
 func RoleHolder(rule plan.Rule, snap facts.Snapshot, inv cluster.Inventory) (*int32, string) {
 	switch rule {
 	case plan.ZooKeeperCtlLast:

@@ -10,7 +10,7 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// upgradeAction is what only plans with software do.
+// upgradeAction writes the instructions for an action that occurs only in a Kafka upgrade.
 func (w *writer) upgradeAction(a plan.Action) {
 	m := w.in.Migration
 	switch a.Kind {
@@ -57,7 +57,7 @@ func (w *writer) requestLogger(arguments ...string) string {
 	return strings.Join(lines, "\n")
 }
 
-// upgradeChecks are their gates.
+// upgradeChecks returns the manual checks for an upgrade gate, or false for any other gate.
 func (w *writer) upgradeChecks(gate string, s plan.Step) ([]look, bool) {
 	const versionLine = "Kafka version: "
 	switch gate {

@@ -15,14 +15,14 @@ import (
 // BridgeLevel is metadata.version 3.9-IV0, the newest that Kafka 3.9 can run with.
 const BridgeLevel = 21
 
-// Level is a feature with the level that it has and the one that it gets.
+// Level is a feature with its current and target levels.
 type Level struct {
 	Feature  string
 	From, To int16
 }
 
-// Raises are the features that a plan raises, metadata.version first: the others depend
-// on it. Each goes as far as every node can, and no further than it was tried.
+// Raises returns the features that a plan raises. metadata.version comes first, because the others
+// depend on it. Each target is the highest tested level that every node supports.
 func (c Cluster) Raises(name string) ([]Level, error) {
 	wanted := map[string][]Level{
 		catalog.MetadataVersion: {{Feature: cluster.MetadataVersion, To: BridgeLevel}},
@@ -47,20 +47,21 @@ func (c Cluster) Raises(name string) ([]Level, error) {
 	return slices.DeleteFunc(wanted, func(l Level) bool { return l.From >= l.To }), nil
 }
 
-// DowngradeBlocker says why the nodes cannot get the software that they had before that of a
-// series; empty: they can. unknown: only for want of facts.
+// DowngradeBlocker explains why the nodes cannot be downgraded from a release series to their
+// previous Kafka version, or returns "" if they can. unknown is true if the only reason is missing
+// facts.
 func (c Cluster) DowngradeBlocker(series string) (why string, unknown bool) {
 	version, former := c.Migration.Installs(series), c.Migration.Before(series)
-	left := func(n cluster.Node) bool { has, known := c.Has(n.ID, former, version); return known && !has }
+	upgraded := func(n cluster.Node) bool { has, known := c.Has(n.ID, former, version); return known && !has }
 	switch {
-	case version == "" || !slices.ContainsFunc(c.Rolled(series), left):
+	case version == "" || !slices.ContainsFunc(c.Rolled(series), upgraded):
 		return "no node has been upgraded from Kafka " + former, false
 	case series == cluster.Series4:
 		return c.featuresBlocker(former)
 	case c.Begun():
 		return "the migration has started: revert to initial first", false
 	}
-	switch c.inFiles(c.Rolled(series), func(file []byte) bool { return configgen.Outgrew(file, former) }) {
+	switch c.checkFiles(c.Rolled(series), func(file []byte) bool { return configgen.Outgrew(file, former) }) {
 	case Due:
 		return "inter.broker.protocol.version has been raised, and Kafka " + former + " does not support it", false
 	case Unknown:
@@ -70,7 +71,8 @@ func (c Cluster) DowngradeBlocker(series string) (why string, unknown bool) {
 	}
 }
 
-// featuresBlocker asks the log and the nodes: kraft.version is no record of features.
+// featuresBlocker checks both the metadata log and the leader's ApiVersions, because kraft.version
+// is not stored in a feature record.
 func (c Cluster) featuresBlocker(former string) (why string, unknown bool) {
 	l, ok := c.Snapshot.Log.Get()
 	if !ok {

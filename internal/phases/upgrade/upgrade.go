@@ -13,24 +13,24 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// Cluster is all that is asked.
+// Cluster contains the inputs for all decisions in this package.
 type Cluster struct {
 	Migration config.Migration
 	State     record.State
 	Snapshot  facts.Snapshot
 }
 
-// Need is whether a plan has anything to do.
+// Need indicates whether a plan has work to do.
 type Need int
 
-// Needs. What cannot be told is never taken for done.
+// Values of Need. Unknown is never treated as done.
 const (
 	Unknown Need = iota
 	Due
 	None
 )
 
-// Needs judges a row of a journey.
+// Needs determines whether an upgrade plan has work to do.
 func (c Cluster) Needs(p catalog.Plan) Need {
 	m := c.Migration
 	if !m.Journey() || p.OnDemand || c.State.Did(p.Name) || p.To == cluster.Initial && (m.Route == config.Express || c.Begun()) {
@@ -55,43 +55,43 @@ func (c Cluster) Needs(p catalog.Plan) Need {
 		return Unknown
 	}
 	if p.Name == catalog.DynamicQuorum && len(levels) == 0 {
-		return c.inFiles(m.Inventory().Nodes(), namesVoters) // it may have ended half way
+		return c.checkFiles(m.Inventory().Nodes(), hasStaticVoters) // the plan may have stopped halfway
 	}
-	return due(len(levels) > 0)
+	return dueIf(len(levels) > 0)
 }
 
-func due(yes bool) Need {
+func dueIf(yes bool) Need {
 	if yes {
 		return Due
 	}
 	return None
 }
 
-// Begun says that there are controllers, formatted at the brokers' protocol version:
-// that must stay from then on.
+// Begun reports whether controllers exist. They are formatted with the brokers' protocol version,
+// which must not change afterward.
 func (c Cluster) Begun() bool {
 	return c.State.Phase.Index() > cluster.Initial.Index() || c.State.Did(string(cluster.Initial)) || c.Snapshot.Log.Known()
 }
 
-// Has says whether a node has a version in place and runs it; known is false where
-// neither the node nor the journal tells. other is the version on the other side of the roll.
+// Has reports whether a version is installed and running on a node. known is false if neither the
+// node nor the journal shows it. other is the version that the rolling restart replaces.
 func (c Cluster) Has(id int32, version, other string) (has, known bool) {
-	installed, ours := c.State.Software[id]
-	api, answers := c.Snapshot.API[id].Get()
+	installed, recorded := c.State.Software[id]
+	api, reachable := c.Snapshot.API[id].Get()
 	switch {
-	case answers && api.Series != cluster.Series(version):
+	case reachable && api.Series != cluster.Series(version):
 		return false, true
-	case ours:
+	case recorded:
 		return installed == version, true
-	case cluster.Series(version) == cluster.Series(other): // requests do not tell patches apart
+	case cluster.Series(version) == cluster.Series(other): // API versions do not distinguish patch releases
 		return version == c.Migration.Kafka.Version, true
 	default:
-		return answers, answers
+		return reachable, reachable
 	}
 }
 
-// Rolled are the nodes that are restarted for the software of a series: controllers
-// begin with 3.9.
+// Rolled returns the nodes that restart to upgrade to a release series. Controllers are provisioned
+// with 3.9, so only brokers restart for that series.
 func (c Cluster) Rolled(series string) []cluster.Node {
 	if series == cluster.Bridge {
 		return c.Migration.Inventory().Brokers
@@ -116,17 +116,18 @@ func (c Cluster) needsSoftware(series string) Need {
 }
 
 func (c Cluster) needsProtocol() Need {
-	return c.inFiles(c.Migration.Inventory().Brokers, func(file []byte) bool {
-		version, _ := configgen.EffectiveIBP(file, c.Migration.Kafka.Version) // one before 3.0 has no name here
+	return c.checkFiles(c.Migration.Inventory().Brokers, func(file []byte) bool {
+		version, _ := configgen.EffectiveIBP(file, c.Migration.Kafka.Version) // versions before 3.0 are not recognized and get level 0
 		level, _ := configgen.FeatureLevel(version)
 		return level < BridgeLevel
 	})
 }
 
-// needsMetadataVersion: controllers get the brokers' protocol version.
+// needsMetadataVersion falls back to the brokers' protocol version, which becomes the controllers'
+// initial metadata.version.
 func (c Cluster) needsMetadataVersion() Need {
 	if l, ok := c.Snapshot.Log.Get(); ok {
-		return due(l.Image.Features[cluster.MetadataVersion] < BridgeLevel)
+		return dueIf(l.Image.Features[cluster.MetadataVersion] < BridgeLevel)
 	}
 	switch {
 	case c.State.Did(catalog.Protocol), c.State.Did(catalog.Upgrade), !c.Begun() && c.Migration.Route != config.Express:
@@ -138,8 +139,8 @@ func (c Cluster) needsMetadataVersion() Need {
 	}
 }
 
-// inFiles is due where one of the nodes' files needs work.
-func (c Cluster) inFiles(nodes []cluster.Node, needs func(file []byte) bool) Need {
+// checkFiles returns Due if any node's properties file needs work.
+func (c Cluster) checkFiles(nodes []cluster.Node, needs func(file []byte) bool) Need {
 	out := None
 	for _, n := range nodes {
 		switch file, ok := c.Snapshot.Files[n.ID].Get(); {
@@ -152,7 +153,7 @@ func (c Cluster) inFiles(nodes []cluster.Node, needs func(file []byte) bool) Nee
 	return out
 }
 
-func namesVoters(file []byte) bool {
+func hasStaticVoters(file []byte) bool {
 	doc, err := configgen.Parse(file)
 	return err != nil || slices.Contains(doc.Keys(), "controller.quorum.voters")
 }
