@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// Whoever then installed Java gave the same command again, and was refused: the
-// folder was not empty.
-func TestWithoutJavaTheFolderStaysFreeForTheNextTry(t *testing.T) {
+// A user must be able to repeat the command after installing Java, which requires an empty output
+// directory.
+func TestRun_MissingJavaLeavesOutputDirectoryReusable(t *testing.T) {
 	jars := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(jars, "kafka-3.9.2"), 0o700); err != nil {
 		t.Fatal(err)

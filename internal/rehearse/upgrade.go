@@ -31,11 +31,12 @@ func withPatch(version string) string {
 }
 
 var (
-	journeyFrom = regexp.MustCompile(`^(2\.[4-8]|3\.\d)\.\d+$`)
-	journeyTo   = regexp.MustCompile(`^(3\.9|4\.[1-9]\d*)\.\d+$`)
+	sourceVersionPattern = regexp.MustCompile(`^(2\.[4-8]|3\.\d)\.\d+$`)
+	targetVersionPattern = regexp.MustCompile(`^(3\.9|4\.[1-9]\d*)\.\d+$`)
 )
 
-// journey completes the options of one; with neither From nor To there is none.
+// journey validates the upgrade options and fills in their defaults. If neither From nor To is set,
+// there is no upgrade.
 func (o *Options) journey() error {
 	if o.From == "" && o.To == "" {
 		if o.Route != "" {
@@ -46,9 +47,9 @@ func (o *Options) journey() error {
 	o.From, o.To = cmp.Or(withPatch(o.From), o.Kafka), cmp.Or(withPatch(o.To), release.Newest)
 	o.Route = cmp.Or(o.Route, config.Documented)
 	switch {
-	case !journeyFrom.MatchString(o.From):
+	case !sourceVersionPattern.MatchString(o.From):
 		return usage("--from %q: use a Kafka version from 2.4 to 3.9, such as 3.7.2", o.From)
-	case !journeyTo.MatchString(o.To):
+	case !targetVersionPattern.MatchString(o.To):
 		return usage("--to %q: use 3.9, 4.1, or a later 4.x as major.minor.patch; a phase is valid only with --config", o.To)
 	case o.Route != config.Documented && o.Route != config.Express:
 		return usage("--route %q: use documented or express", o.Route)
@@ -61,12 +62,13 @@ func (o *Options) journey() error {
 	return nil
 }
 
-// installs says that the journey has a plan of that name that only installs software.
+// installs reports whether the upgrade includes the named plan, and that plan only installs a Kafka
+// version.
 func (o *Options) installs(name cluster.Phase) bool {
 	return name == catalog.Software && o.Route == config.Documented && o.From != o.Kafka || name == catalog.Upgrade && cluster.Series(o.To) == cluster.Series4
 }
 
-// ensureJars gets every version on the way.
+// ensureJars fetches the JARs of every Kafka version that the rehearsal uses.
 func (o *Options) ensureJars(ctx context.Context) error {
 	for i, version := range slices.Compact([]string{cmp.Or(o.From, o.Kafka), o.Kafka, cmp.Or(o.To, o.Kafka)}) {
 		jars, err := lab.EnsureJars(ctx, version, o.Stderr)
@@ -80,7 +82,7 @@ func (o *Options) ensureJars(ctx context.Context) error {
 	return nil
 }
 
-// outline is what `plan --journey` says of the chosen route.
+// outline returns the plans and restart counts of the chosen route, as a dry run reports them.
 func outline(ctx context.Context, m config.Migration, log *slog.Logger) (planner.Route, error) {
 	seen, err := dryrun.Look(ctx, m, "", nil, log)
 	if err != nil {
@@ -89,11 +91,11 @@ func outline(ctx context.Context, m config.Migration, log *slog.Logger) (planner
 	return seen.Routes(m, time.Second)[0], nil
 }
 
-// Journey is what was announced of one, and how it left ZooKeeper.
+// Journey describes the planned upgrade and the state of ZooKeeper afterward.
 type Journey struct {
 	To        string
 	Route     planner.Route
-	ZooKeeper []string // servers that still ran at its end
+	ZooKeeper []string // servers that were still running at the end
 }
 
 func (s *stage) inspectUpgrade(ctx context.Context) (*Journey, error) {
@@ -102,11 +104,11 @@ func (s *stage) inspectUpgrade(ctx context.Context) (*Journey, error) {
 	}
 	j := &Journey{To: cmp.Or(s.cfg.Installs(cluster.Series4), s.cfg.Bridge()), Route: s.route}
 	for _, name := range s.cluster.ZooKeeperNames() {
-		runs, err := s.cluster.Running(ctx, name)
+		running, err := s.cluster.Running(ctx, name)
 		if err != nil {
 			return nil, err
 		}
-		if runs {
+		if running {
 			j.ZooKeeper = append(j.ZooKeeper, name)
 		}
 	}
@@ -120,7 +122,7 @@ func (j *Journey) promises(s Seen) []Promise {
 		}
 		return ""
 	}
-	extra := detoured(s.Pack)
+	extra := countRevertRestarts(s.Pack)
 	restarts := func(n Node) string {
 		if got := n.Starts - 1 - extra[n.ID]; got != j.Route.BrokerRestarts {
 			return fmt.Sprintf("%d restarts", got)
@@ -139,9 +141,9 @@ func (j *Journey) promises(s Seen) []Promise {
 	}
 }
 
-// detoured are the restarts that ways back cost each node: their own, and as many to
-// get there again.
-func detoured(p evidence.Pack) map[int32]int {
+// countRevertRestarts returns each node's additional restarts due to reverts: one to revert, and
+// one to move forward again.
+func countRevertRestarts(p evidence.Pack) map[int32]int {
 	out := map[int32]int{}
 	for _, st := range p.Steps {
 		if st.Kind == plan.Roll && slices.ContainsFunc(p.Plans, func(pl evidence.Plan) bool { return pl.Revert && pl.Digest == st.Digest }) {
@@ -153,7 +155,7 @@ func detoured(p evidence.Pack) map[int32]int {
 	return out
 }
 
-// to is where the detour leads.
+// to returns the target of the revert.
 func (d *detour) to() cluster.Phase {
 	if d.from.Index() < 0 {
 		return plan.FormerSoftware
@@ -161,13 +163,14 @@ func (d *detour) to() cluster.Phase {
 	return cluster.Initial
 }
 
-// restartsBroker says that the plan of that name has come to a broker.
+// restartsBroker reports whether the named plan is restarting a broker.
 func restartsBroker(now status.Status, name string) bool {
 	return now.Plan != nil && now.Plan.Name == name && now.Step != nil && now.Step.StoppedNode() &&
 		slices.ContainsFunc(now.Nodes, func(n status.Node) bool { return n.Role == cluster.Broker && slices.Contains(now.Step.Batch, n.ID) })
 }
 
-// downgrade ends the detour once no node has the new software, and its plan is offered again.
+// downgrade ends the rehearsed revert once no node has the new version and the upgrade plan is
+// offered again.
 func (d *detour) downgrade(f *follower, now status.Status) (busy bool) {
 	if now.RunStatus != status.NeedsApproval || now.Plan.Name != string(d.from) || now.Revert.Software != "" {
 		return true

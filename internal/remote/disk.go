@@ -9,25 +9,26 @@ import (
 	"migrator/internal/config"
 )
 
-// Disk is a node whose folders are listed and whose large files are moved, as a metadata log needs it.
+// Disk is a Node that can also list directories and transfer large files, such as metadata log
+// segments.
 type Disk interface {
 	Node
-	// List names what is in a folder. A missing one is fs.ErrNotExist.
+	// List returns the names in a directory, or fs.ErrNotExist if the directory is missing.
 	List(ctx context.Context, dir string) ([]string, error)
-	// ReadAt reads at most n bytes from an offset; fewer only at the file's end.
+	// ReadAt reads n bytes at an offset. It returns fewer only at the end of the file.
 	ReadAt(ctx context.Context, path string, offset, n int64) ([]byte, error)
 	// ReadInto is ReadAt into the caller's buffer. After an error, do not use the buffer again:
 	// a read that timed out may still write to it.
 	ReadInto(ctx context.Context, path string, offset int64, b []byte) (int, error)
-	// Put makes or replaces a file of any size in one rename, for its folder's owner.
-	// Unlike WriteFile it keeps no copy beside it: Kafka would read that too.
+	// Put atomically creates or replaces a file of any size, owned by the owner of its directory.
+	// Unlike WriteFile, it leaves no backup in the directory, because Kafka would read that too.
 	Put(ctx context.Context, path string, data []byte) error
 }
 
-// bulkLimit bounds one transfer of a Disk.
-const bulkLimit = 10 * time.Minute
+// transferTimeout bounds one transfer of a Disk.
+const transferTimeout = 10 * time.Minute
 
-// OpenDisk is Open for such a node; one that a person drives is ErrByHand.
+// OpenDisk is like Open, but returns a Disk. It returns ErrByHand for a manual node.
 func OpenDisk(access config.Access) (Disk, error) {
 	node, err := Open(access)
 	if err != nil {
@@ -40,7 +41,7 @@ func OpenDisk(access config.Access) (Disk, error) {
 	return disk, nil
 }
 
-// List is that of Disk.
+// List implements Disk.
 func (o operations[F]) List(ctx context.Context, dir string) ([]string, error) {
 	ctx, cancel := limited(ctx, fileLimit)
 	defer cancel()
@@ -51,7 +52,7 @@ func (o operations[F]) List(ctx context.Context, dir string) ([]string, error) {
 	return slices.DeleteFunc(names, func(name string) bool { return name == "." || name == ".." }), nil
 }
 
-// ReadAt is that of Disk.
+// ReadAt implements Disk.
 func (o operations[F]) ReadAt(ctx context.Context, path string, offset, n int64) ([]byte, error) {
 	data := make([]byte, max(0, n))
 	got, err := o.ReadInto(ctx, path, offset, data)
@@ -61,9 +62,10 @@ func (o operations[F]) ReadAt(ctx context.Context, path string, offset, n int64)
 	return data[:got], nil
 }
 
-// ReadInto is that of Disk. Output that the way to the node cut short must not pass for the file's end.
+// ReadInto implements Disk. It checks the file size, so that a truncated transfer is not mistaken
+// for the end of the file.
 func (o operations[F]) ReadInto(ctx context.Context, path string, offset int64, b []byte) (n int, err error) {
-	ctx, cancel := limited(ctx, bulkLimit)
+	ctx, cancel := limited(ctx, transferTimeout)
 	defer cancel()
 	e, err := lookAt(ctx, o.on, path)
 	if err == nil {
@@ -78,9 +80,9 @@ func (o operations[F]) ReadInto(ctx context.Context, path string, offset int64, 
 	return n, nil
 }
 
-// Put is that of Disk.
+// Put implements Disk.
 func (o operations[F]) Put(ctx context.Context, path string, data []byte) error {
-	ctx, cancel := limited(ctx, bulkLimit)
+	ctx, cancel := limited(ctx, transferTimeout)
 	defer cancel()
 	w := writing{on: o.on, path: path, target: path, data: data}
 	if err := w.put(ctx); err != nil {
@@ -91,16 +93,16 @@ func (o operations[F]) Put(ctx context.Context, path string, data []byte) error 
 
 func (w *writing) put(ctx context.Context) error {
 	w.tidy(ctx)
-	looks, err := w.model(ctx, entry{})
+	attrs, err := w.model(ctx, entry{})
 	if err != nil {
 		return err
 	}
-	aside, err := w.aside(ctx, w.target, w.data, looks)
+	tmp, err := w.aside(ctx, w.target, w.data, attrs)
 	if err != nil {
 		return err
 	}
-	if err := w.on.rename(ctx, aside, w.target); err != nil {
-		return w.drop(ctx, aside, err)
+	if err := w.on.rename(ctx, tmp, w.target); err != nil {
+		return w.drop(ctx, tmp, err)
 	}
 	return nil
 }

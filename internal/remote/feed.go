@@ -6,10 +6,9 @@ import (
 	"strings"
 )
 
-// Feed runs a command that reads a text from its standard input and changes
-// nothing, and brings back what it prints, whatever its exit code is. When ctx
-// ends nobody needs the command any more: unlike one of Run it is not left to
-// end well. A Wrapper's prefix must pass standard input on, as for files.
+// Feed runs a read-only command with the given standard input and returns its output, regardless of
+// the exit code. Unlike Run, it does not let the command finish when ctx is canceled. A Wrapper's
+// prefix must forward standard input, as it must for file operations.
 func Feed(ctx context.Context, node Node, argv []string, input []byte) (string, error) {
 	res, err := Pipe(ctx, node, argv, input, MaxOutput)
 	return res.Stdout, err
@@ -19,24 +18,24 @@ func Feed(ctx context.Context, node Node, argv []string, input []byte) (string, 
 func Pipe(ctx context.Context, node Node, argv []string, input []byte, limit int64) (Result, error) {
 	ctx, cancel := limited(ctx, runLimit)
 	defer cancel()
-	var on runner
+	var transport runner
 	var redact func(string) string
 	switch n := node.(type) {
 	case *Local:
-		on, redact = process{env: n.Env}, n.Redact
+		transport, redact = process{env: n.Env}, n.Redact
 	case *SSH:
-		on, redact = n.way, n.Redact
+		transport, redact = n.way, n.Redact
 	case *Wrapper:
 		if err := n.startable(ctx, argv); err != nil {
 			return Result{}, &NotStartedError{Argv: n.local.redacted(argv), Err: err}
 		}
-		on, redact = process{prefix: n.prefix}, n.local.Redact
+		transport, redact = process{prefix: n.prefix}, n.local.Redact
 	case *Pod:
-		on, redact = n.exec, n.redact
+		transport, redact = n.exec, n.redact
 	default:
 		return Result{}, &NotStartedError{Argv: argv, Err: ErrByHand}
 	}
-	r, err := on.run(ctx, argv, input, limit)
+	r, err := transport.run(ctx, argv, input, limit)
 	if err != nil {
 		return Result{}, fmt.Errorf("run %s: %w", argv[0], err)
 	}

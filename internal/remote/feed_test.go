@@ -10,7 +10,7 @@ import (
 	"migrator/internal/remote/sshtest"
 )
 
-func TestFeedGivesACommandItsInput(t *testing.T) {
+func TestFeed_PassesStandardInput(t *testing.T) {
 	redact := func(text string) string { return strings.ReplaceAll(text, "hunter2", "[redacted]") }
 	overSSH := sshNode(t, sshtest.Start(t, "127.0.0.2"))
 	overSSH.Redact = redact

@@ -8,15 +8,15 @@ import (
 	"strings"
 )
 
-// Java is every Java process of a machine at one moment.
+// Java is a snapshot of the Java processes on a host, with their control groups.
 type Java struct {
-	Life   int // of the shell that looked: another one may look at a machine that began anew
+	Life   int // generation of the watcher shell; the host may have rebooted between two shells
 	Groups map[Process][]string
 }
 
 var errHidden = errors.New("processes of other users are hidden")
 
-// NoneSince says that no Java process began after an earlier look.
+// NoneSince reports whether no Java process has started since an earlier snapshot.
 func (j Java) NoneSince(earlier Java) bool {
 	for p := range j.Groups {
 		if _, known := earlier.Groups[p]; !known {
@@ -26,58 +26,58 @@ func (j Java) NoneSince(earlier Java) bool {
 	return j.Life == earlier.Life
 }
 
-// Under is the processes in a control group whose own name, or that of one above it, is meant.
-func (j Java) Under(meant func(name string) bool) []Process {
+// Under returns the processes whose control group path has a matching component.
+func (j Java) Under(match func(name string) bool) []Process {
 	var found []Process
 	for p, groups := range j.Groups {
-		if slices.ContainsFunc(groups, func(path string) bool { return slices.ContainsFunc(strings.Split(path, "/"), meant) }) {
+		if slices.ContainsFunc(groups, func(path string) bool { return slices.ContainsFunc(strings.Split(path, "/"), match) }) {
 			found = append(found, p)
 		}
 	}
 	return found
 }
 
-// Java looks at every Java process, without starting one.
+// Java lists the Java processes without starting a process on the host.
 func (w *Watched) Java(ctx context.Context) (Java, error) {
-	if err := w.watcher.take(ctx); err != nil {
+	if err := w.watcher.lock(ctx); err != nil {
 		return Java{}, err
 	}
-	defer w.watcher.giveBack()
-	r := w.watcher.ask(ctx, "java")
+	defer w.watcher.unlock()
+	r := w.watcher.query(ctx, "java")
 	if r.err != nil {
 		return Java{}, r.err
 	}
-	if r.word != "same" {
+	if r.status != "same" {
 		return Java{}, errHidden
 	}
-	out := Java{Life: w.watcher.life, Groups: map[Process][]string{}}
-	var of Process
+	out := Java{Life: w.watcher.generation, Groups: map[Process][]string{}}
+	var current Process
 	for line := range strings.Lines(string(r.data)) {
 		line = strings.TrimSuffix(line, "\n")
 		if _, group, ok := strings.Cut(line, ":"); ok {
-			if of.Born != "" {
-				out.Groups[of] = append(out.Groups[of], group)
+			if current.Born != "" {
+				out.Groups[current] = append(out.Groups[current], group)
 			}
 			continue
 		}
-		of = Process{}
+		current = Process{}
 		if f := strings.Fields(line); len(f) == 3 {
-			of = Process{PID: f[0], Born: alive(f[1], f[2])}
+			current = Process{PID: f[0], Born: startTimeIfAlive(f[1], f[2])}
 		}
-		if of.Born != "" {
-			out.Groups[of] = nil
+		if current.Born != "" {
+			out.Groups[current] = nil
 		}
 	}
 	return out, nil
 }
 
-// Java is that of Watched; the kernel answers it.
+// Java is like Watched.Java, but reads /proc directly.
 func (l *Local) Java(ctx context.Context) (Java, error) {
 	return within(ctx, func() (Java, error) {
 		if _, err := os.ReadFile("/proc/1/comm"); err != nil {
 			return Java{}, errHidden
 		}
-		all, err := javaHere.look()
+		all, err := localJava.look()
 		if err != nil {
 			return Java{}, err
 		}

@@ -7,60 +7,60 @@ import (
 	"sync"
 )
 
-// javaProcess is a Java process of this machine.
+// javaProcess is a Java process on the local host.
 type javaProcess struct {
 	Process
 	argv   []byte
 	groups []string
 }
 
-// looks at all processes of this machine, which many nodes on it ask for at once:
-// who comes while one is under way shares the next, which begins after the question.
-type looks struct {
+// javaScanner coalesces concurrent scans of /proc for the nodes on the local host. Callers that
+// arrive during a scan share the next one, so a result is never older than the call.
+type javaScanner struct {
 	mu      sync.Mutex
 	running bool
-	next    *javaLook
+	next    *javaScan
 }
 
-type javaLook struct {
-	over  chan struct{}
+type javaScan struct {
+	done  chan struct{}
 	found []javaProcess
 	err   error
 }
 
-var javaHere looks
+var localJava javaScanner
 
-func (l *looks) look() ([]javaProcess, error) {
+func (l *javaScanner) look() ([]javaProcess, error) {
 	l.mu.Lock()
 	if l.next == nil {
-		l.next = &javaLook{over: make(chan struct{})}
+		l.next = &javaScan{done: make(chan struct{})}
 	}
-	mine := l.next
+	pending := l.next
 	if !l.running {
 		l.running = true
 		go l.run()
 	}
 	l.mu.Unlock()
-	<-mine.over
-	return mine.found, mine.err
+	<-pending.done
+	return pending.found, pending.err
 }
 
-// run goes on while somebody waits.
-func (l *looks) run() {
+// run scans until no caller is waiting.
+func (l *javaScanner) run() {
 	for {
 		l.mu.Lock()
-		now := l.next
-		l.next, l.running = nil, now != nil
+		current := l.next
+		l.next, l.running = nil, current != nil
 		l.mu.Unlock()
-		if now == nil {
+		if current == nil {
 			return
 		}
-		now.found, now.err = allJava()
-		close(now.over)
+		current.found, current.err = listJavaProcesses()
+		close(current.done)
 	}
 }
 
-func allJava() ([]javaProcess, error) {
+func listJavaProcesses() ([]javaProcess, error) {
 	proc, err := os.Open("/proc")
 	if err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func allJava() ([]javaProcess, error) {
 		if p.Born == "" {
 			continue
 		}
-		p.argv, _ = os.ReadFile(filepath.Join(dir, "cmdline")) // one that just ended has neither
+		p.argv, _ = os.ReadFile(filepath.Join(dir, "cmdline")) // both are empty if the process has just exited
 		groups, _ := os.ReadFile(filepath.Join(dir, "cgroup"))
 		p.groups = strings.Split(string(groups), "\n")
 		out = append(out, p)

@@ -13,31 +13,31 @@ import (
 	"migrator/internal/remote/sshtest"
 )
 
-func TestEveryJavaProcessShowsWithItsControlGroups(t *testing.T) {
-	type looker interface {
+func TestJava_ListsProcessesWithControlGroups(t *testing.T) {
+	type javaLister interface {
 		Java(context.Context) (Java, error)
 	}
-	nodes := map[string]looker{"this machine": NewLocal()}
+	nodes := map[string]javaLister{"this machine": NewLocal()}
 	for name, node := range shells(t) {
 		nodes[name], _ = watchedNode(t, node)
 	}
 	for name, w := range nodes {
 		t.Run(name, func(t *testing.T) {
-			look := func() (j Java) {
+			list := func() (j Java) {
 				t.Helper()
-				eventually(t, func() bool { // a slow shell is given up, and another one begun
+				eventually(t, func() bool { // a slow shell is closed and replaced
 					var err error
 					j, err = w.Java(t.Context())
 					return err == nil
 				})
 				return j
 			}
-			earlier := look()
+			earlier := list()
 			cmd := sshtest.Kafka(t, "relative.properties")
 			p := Process{PID: strconv.Itoa(cmd.Process.Pid), Born: localStartTime(strconv.Itoa(cmd.Process.Pid))}
 			var now Java
-			eventually(t, func() (ok bool) { // it has its name once exec is done
-				now = look()
+			eventually(t, func() (ok bool) { // the process name changes only after exec
+				now = list()
 				_, ok = now.Groups[p]
 				return ok
 			})
@@ -54,16 +54,16 @@ func TestEveryJavaProcessShowsWithItsControlGroups(t *testing.T) {
 				}
 			}
 			_ = cmd.Process.Kill()
-			eventually(t, func() bool { _, there := look().Groups[p]; return !there }) // a process nobody waited for is none
+			eventually(t, func() bool { _, exists := list().Groups[p]; return !exists }) // a zombie counts as exited
 		})
 	}
 }
 
-func TestJavaProcessesAreComparedWithAnEarlierLook(t *testing.T) {
+func TestJava_ComparesSnapshots(t *testing.T) {
 	a, b := Process{PID: "1", Born: "10"}, Process{PID: "2", Born: "20"}
 	earlier := Java{Life: 1, Groups: map[Process][]string{a: {":/system.slice/kafka.service/x"}, b: {"name=systemd:/a-kafka.service"}}}
 	for _, tt := range []struct {
-		what string
+		name string
 		now  Java
 		none bool
 	}{
@@ -74,7 +74,7 @@ func TestJavaProcessesAreComparedWithAnEarlierLook(t *testing.T) {
 		{"another shell looked", Java{Life: 2, Groups: earlier.Groups}, false},
 	} {
 		if got := tt.now.NoneSince(earlier); got != tt.none {
-			t.Errorf("%s: none began %v, want %v", tt.what, got, tt.none)
+			t.Errorf("%s: none began %v, want %v", tt.name, got, tt.none)
 		}
 	}
 	if got := earlier.Under(func(name string) bool { return name == "kafka.service" }); !slices.Equal(got, []Process{a}) {
@@ -82,8 +82,8 @@ func TestJavaProcessesAreComparedWithAnEarlierLook(t *testing.T) {
 	}
 }
 
-// With hidepid a shell sees no process of others, and would take that for none.
-func TestProcessesThatAreHiddenAreNotNone(t *testing.T) {
+// With hidepid, the shell cannot see other users' processes. It must not report an empty list.
+func TestJava_FailsWhenProcessesAreHidden(t *testing.T) {
 	hide := []string{"unshare", "-m", "sh", "-c", `mount -t tmpfs none /proc/1 && exec "$@"`, "sh"}
 	if out, err := exec.Command(hide[0], append(slices.Clone(hide[1:]), "true")...).CombinedOutput(); err != nil {
 		t.Skipf("needs a user who may mount: %s", out)
@@ -95,7 +95,7 @@ func TestProcessesThatAreHiddenAreNotNone(t *testing.T) {
 			if err == nil {
 				t.Fatalf("%s: %+v", name, j)
 			}
-			return errors.Is(err, errHidden) // no answer would be another matter
+			return errors.Is(err, errHidden) // retry if the shell did not respond
 		})
 	}
 }

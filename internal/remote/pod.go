@@ -25,7 +25,8 @@ type Pod struct {
 
 var _ Disk = (*Pod)(nil)
 
-// NewPod contacts nothing yet. redact replaces secrets in output and errors; nil keeps all.
+// NewPod returns a Pod without contacting Kubernetes. redact, if not nil, removes secrets from
+// output and errors.
 func NewPod(p config.Pod, redact func(string) string) *Pod {
 	run := func(ctx context.Context, other config.Pod, argv ...string) ([]byte, error) {
 		r, err := NewPod(other, redact).on.run(ctx, nil, MaxFile, argv...)
@@ -39,7 +40,7 @@ func NewPod(p config.Pod, redact func(string) string) *Pod {
 	return out
 }
 
-// Kube is the pod as Kubernetes sees it.
+// Kube returns the Kubernetes client for the pod.
 func (p *Pod) Kube() *kube.Node { return p.exec.node }
 
 // podExec runs commands with kubectl exec.
@@ -48,7 +49,7 @@ type podExec struct{ node *kube.Node }
 func (e podExec) prefix(ctx context.Context, stdin bool) ([]string, error) {
 	container, err := e.node.ExecContainer(ctx)
 	if err != nil {
-		return nil, transient(err)
+		return nil, markTransient(err)
 	}
 	argv := e.node.Kubectl("exec", "--container", container)
 	if stdin {
@@ -58,7 +59,7 @@ func (e podExec) prefix(ctx context.Context, stdin bool) ([]string, error) {
 	return append(argv, e.node.Name, "--", "sh", "-c", `exec "$@"`, "sh"), nil
 }
 
-// commandExit is what kubectl prints only if the exit code is that of the command.
+// commandExit matches the message that kubectl prints only if the exit code is the command's own.
 var commandExit = regexp.MustCompile(`command terminated with exit code \d+\s*$`)
 
 func (e podExec) run(ctx context.Context, argv []string, stdin []byte, limit int64) (execResult, error) {
@@ -77,18 +78,19 @@ func (e podExec) run(ctx context.Context, argv []string, stdin []byte, limit int
 	return r, nil
 }
 
-// transient marks the errors after which callers try again.
-func transient(err error) error {
+// markTransient marks the errors that callers retry.
+func markTransient(err error) error {
 	if errors.Is(err, kube.ErrUnavailable) {
 		return fmt.Errorf("%w: %w", ErrNoAnswer, err)
 	}
 	return err
 }
 
-// killJava is the crash of a controller.
+// killJava sends SIGKILL to the pod's Java processes to crash a controller.
 const killJava = `for p in /proc/[0-9]*; do read -r name <"$p/comm" && [ "$name" = java ] && kill -KILL "${p#/proc/}" && killed=yes; done 2>/dev/null; [ -n "$killed" ]`
 
-// Run performs the commands config.PodStart and so on, and runs any other in the pod.
+// Run handles the built-in commands, such as config.PodStart, and runs any other command in the
+// pod.
 func (p *Pod) Run(ctx context.Context, argv []string) (Result, error) {
 	ctx, cancel := limited(ctx, runLimit)
 	defer cancel()
@@ -115,19 +117,19 @@ func (p *Pod) Run(ctx context.Context, argv []string) (Result, error) {
 		}
 		res.Stdout = string(state) + "\n"
 	default:
-		return p.inside(ctx, argv)
+		return p.runInPod(ctx, argv)
 	}
 	if errors.Is(err, kube.ErrStopDelayed) {
 		return res, &NotStartedError{Argv: redactedArgv(argv, p.redact), Err: err}
 	}
-	if errors.Is(err, kube.ErrUnavailable) { // the request may have had its effect
+	if errors.Is(err, kube.ErrUnavailable) { // the request may have taken effect
 		err = fmt.Errorf("%w: %w", ErrLost, err)
 	}
 	return res, err
 }
 
 func (p *Pod) kill(ctx context.Context) error {
-	res, err := p.inside(ctx, []string{"sh", "-c", killJava})
+	res, err := p.runInPod(ctx, []string{"sh", "-c", killJava})
 	if err == nil && res.Exit != 0 && res.Exit != Killed {
 		err = errors.New("no Java process could be killed in the pod")
 	}
@@ -137,7 +139,7 @@ func (p *Pod) kill(ctx context.Context) error {
 	return nil
 }
 
-func (p *Pod) inside(ctx context.Context, argv []string) (Result, error) {
+func (p *Pod) runInPod(ctx context.Context, argv []string) (Result, error) {
 	r, err := p.exec.run(ctx, argv, nil, MaxFile)
 	if err != nil {
 		return Result{}, err
@@ -150,19 +152,19 @@ func (p *Pod) inside(ctx context.Context, argv []string) (Result, error) {
 	return Result{Exit: r.exit, Stdout: out.text(), Stderr: r.stderr, Truncated: out.cut}.covered(p.redact), nil
 }
 
-// ReadFile is that of Node.
+// ReadFile implements Node.
 func (p *Pod) ReadFile(ctx context.Context, path string) ([]byte, error) {
 	if !p.Kube().Keeps(path) {
 		return p.operations.ReadFile(ctx, path)
 	}
 	data, err := p.Kube().ReadFile(ctx, path)
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", path, transient(err))
+		return nil, fmt.Errorf("read %s: %w", path, markTransient(err))
 	}
 	return data, nil
 }
 
-// Stat is that of Node.
+// Stat implements Node.
 func (p *Pod) Stat(ctx context.Context, path string) (Info, error) {
 	if !p.Kube().Keeps(path) {
 		return p.operations.Stat(ctx, path)
@@ -174,12 +176,12 @@ func (p *Pod) Stat(ctx context.Context, path string) (Info, error) {
 	return Info{Exists: err == nil, Size: int64(len(data)), Mode: 0o600}, err
 }
 
-// WriteFile is that of Node. A new properties file takes effect only with DeliverToPod.
+// WriteFile implements Node. A new properties file takes effect only after DeliverToPod.
 func (p *Pod) WriteFile(ctx context.Context, path string, data []byte, options WriteOptions) error {
 	if path != p.Kube().Properties {
 		return p.operations.WriteFile(ctx, path, data, options)
 	}
-	return transient(p.Kube().Replace(ctx, data, func(old []byte) (string, error) {
+	return markTransient(p.Kube().Replace(ctx, data, func(old []byte) (string, error) {
 		got := ""
 		if old != nil {
 			got = Sum(old)
@@ -191,7 +193,7 @@ func (p *Pod) WriteFile(ctx context.Context, path string, data []byte, options W
 	}))
 }
 
-// Follow is that of Local. config.PodLogs follows the output of the Kafka container.
+// Follow is like Local.Follow. config.PodLogs follows the output of the Kafka container.
 func (p *Pod) Follow(ctx context.Context, argv []string) (io.ReadCloser, error) {
 	if len(argv) == 0 || argv[0] != config.PodLogs {
 		from, _, err := p.follow(ctx, followScript, argv)
@@ -199,7 +201,7 @@ func (p *Pod) Follow(ctx context.Context, argv []string) (io.ReadCloser, error) 
 	}
 	from, err := p.Kube().Logs(ctx)
 	if err != nil {
-		return nil, &NotStartedError{Argv: argv, Err: transient(err)}
+		return nil, &NotStartedError{Argv: argv, Err: markTransient(err)}
 	}
 	return from, nil
 }
@@ -233,5 +235,5 @@ func KubeOf(node any) *kube.Node {
 
 // DeliverToPod makes the next start of a pod use the configs of file.
 func DeliverToPod(ctx context.Context, node Node, clusterID string, file []byte) error {
-	return transient(KubeOf(node).Deliver(ctx, clusterID, file))
+	return markTransient(KubeOf(node).Deliver(ctx, clusterID, file))
 }

@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// Find is that of Watched; the kernel answers it.
+// Find is like Watched.Find, but reads /proc directly.
 func (l *Local) Find(ctx context.Context, properties string) (Process, error) {
 	return within(ctx, func() (Process, error) {
-		all, err := javaHere.look()
+		all, err := localJava.look()
 		if err != nil {
 			return Process{}, err
 		}
@@ -28,12 +28,13 @@ func (l *Local) Find(ctx context.Context, properties string) (Process, error) {
 	})
 }
 
-// Lives is that of Watched.
+// Lives is like Watched.Lives, but reads /proc directly.
 func (l *Local) Lives(_ context.Context, p Process) bool {
 	return p.Born != "" && localStartTime(p.PID) == p.Born
 }
 
-// runsKafka says whether a command line is Java's with Kafka's class before the file.
+// runsKafka reports whether a command line runs Java with Kafka's main class, followed by the
+// properties file.
 func runsKafka(argv []byte, properties string) bool {
 	program, _, _ := bytes.Cut(argv, []byte{0})
 	return filepath.Base(string(program)) == "java" && bytes.Contains(argv, []byte("Kafka\x00"+properties+"\x00"))
@@ -44,18 +45,19 @@ func localStartTime(pid string) string {
 	if err != nil {
 		return ""
 	}
-	// Field 2 is a name in parentheses, which may hold anything; 3 the state, 22 the time.
+	// Field 2 is a name in parentheses, which may contain any character. Field 3 is the state, and
+	// field 22 is the start time.
 	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
 	if len(fields) < 20 {
 		return ""
 	}
-	return alive(fields[0], fields[19])
+	return startTimeIfAlive(fields[0], fields[19])
 }
 
-// alive is the start time of a process unless it ended and nobody waited for it.
-func alive(state, born string) string {
+// startTimeIfAlive returns startTime, or "" if the process is dead or a zombie.
+func startTimeIfAlive(state, startTime string) string {
 	if strings.Contains("ZXx", state) {
 		return ""
 	}
-	return born
+	return startTime
 }

@@ -6,24 +6,23 @@ import (
 	"strings"
 )
 
-// Process is a Kafka process on a node, which no later one can pass for.
+// Process identifies a Kafka process by PID and start time, which guards against PID reuse.
 type Process struct {
 	PID, Born string
 }
 
-// errNoProcess is a node whose process does not show.
 var errNoProcess = errors.New("did not find exactly one Kafka process with this properties file")
 
-// Find looks for the one process that runs Kafka with a properties file.
+// Find returns the single process that runs Kafka with the given properties file.
 func (w *Watched) Find(ctx context.Context, properties string) (Process, error) {
-	if !askable(properties) {
+	if !isWatchable(properties) {
 		return Process{}, errNoProcess
 	}
-	if err := w.watcher.take(ctx); err != nil {
+	if err := w.watcher.lock(ctx); err != nil {
 		return Process{}, err
 	}
-	defer w.watcher.giveBack()
-	r := w.watcher.ask(ctx, "find - %s", properties)
+	defer w.watcher.unlock()
+	r := w.watcher.query(ctx, "find - %s", properties)
 	pids := strings.Fields(string(r.data))
 	if r.err != nil || len(pids) != 1 {
 		return Process{}, errors.Join(r.err, errNoProcess)
@@ -35,21 +34,21 @@ func (w *Watched) Find(ctx context.Context, properties string) (Process, error) 
 	return p, nil
 }
 
-// Lives says whether a process is certainly still there.
+// Lives reports whether a process is known to be still running.
 func (w *Watched) Lives(ctx context.Context, p Process) bool {
-	if w.watcher.take(ctx) != nil {
+	if w.watcher.lock(ctx) != nil {
 		return false
 	}
-	defer w.watcher.giveBack()
+	defer w.watcher.unlock()
 	return p.Born != "" && w.startTime(ctx, p.PID) == p.Born
 }
 
-// startTime is when a process started; empty when it ended or cannot be seen.
+// startTime returns the start time of a process, or "" if it has exited or is not visible.
 func (w *Watched) startTime(ctx context.Context, pid string) string {
-	r := w.watcher.ask(ctx, "born %s", pid)
+	r := w.watcher.query(ctx, "born %s", pid)
 	fields := strings.Fields(string(r.data))
-	if r.err != nil || r.word != "same" || len(fields) != 2 {
+	if r.err != nil || r.status != "same" || len(fields) != 2 {
 		return ""
 	}
-	return alive(fields[0], fields[1])
+	return startTimeIfAlive(fields[0], fields[1])
 }

@@ -2,8 +2,8 @@ package remote
 
 import "testing"
 
-// Whoever may not ask got exit 1, and a broker that served counted as stopped.
-func TestARefusalIsNoAnswer(t *testing.T) {
+// A permission error also exits with code 1. It must not make a running broker count as stopped.
+func TestRunning_IsUnknownAfterPermissionError(t *testing.T) {
 	for _, tt := range []struct {
 		stderr     string
 		exit       int

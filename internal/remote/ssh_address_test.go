@@ -10,8 +10,8 @@ import (
 	"migrator/internal/remote/sshtest"
 )
 
-// Kafka may advertise a name that leads to no sshd at all.
-func TestANodeIsReachedAtItsOwnAddress(t *testing.T) {
+// The hostname that Kafka advertises may not accept SSH connections.
+func TestSSH_UsesAccessAddress(t *testing.T) {
 	server := sshtest.Start(t, "127.0.0.2")
 	file, err := config.Parse("migrations.yaml", fmt.Appendf(nil, `migrations:
   - name: small

@@ -11,53 +11,52 @@ import (
 	"migrator/internal/remote/sshlink"
 )
 
-// Watched is a node that is asked the same again and again. A shell on it tells
-// whether anything changed, and while nothing did the earlier answer holds: no
-// process is started there, and nothing is logged. What changed, or what the
-// shell cannot tell, is read as on any node.
+// Watched is a Node that caches repeated reads. A long-running shell on the host detects changes,
+// so a cache hit starts no process there and logs nothing. If the data has changed or the shell
+// cannot check it, the read goes to the underlying Node.
 type Watched struct {
 	Node
 	watcher *watcher
-	// What the shell of this life knows; who has the watcher's turn may touch it.
-	life  int
-	files map[string]*watchedFile
-	logs  map[string]*watchedLog
+	// The following fields mirror the state of the current shell. The watcher's lock guards them.
+	generation int
+	files      map[string]*watchedFile
+	logs       map[string]*watchedLog
 }
 
-// Watch has a node watched if only commands lead there: on this machine the
-// kernel answers without a process. Close ends the watching.
+// Watch wraps a node in a Watched if it is accessed through commands. Local reads need no process,
+// so a local node is returned unchanged. Close stops the watcher.
 func Watch(node Node) Node {
-	var begin func(context.Context) (io.ReadWriteCloser, error)
+	var start func(context.Context) (io.ReadWriteCloser, error)
 	switch n := node.(type) {
 	case *SSH:
-		begin = n.watch
+		start = n.watch
 	case *Wrapper:
-		begin = n.watch
+		start = n.watch
 	case *Pod:
-		begin = n.watch
+		start = n.watch
 	default:
 		return node
 	}
-	return &Watched{Node: node, watcher: newWatcher(begin), files: map[string]*watchedFile{}, logs: map[string]*watchedLog{}}
+	return &Watched{Node: node, watcher: newWatcher(start), files: map[string]*watchedFile{}, logs: map[string]*watchedLog{}}
 }
 
-// Close ends the shell on the node.
+// Close stops the shell on the node.
 func (w *Watched) Close() error { return w.watcher.close() }
 
-// Follow is that of the node itself.
+// Follow delegates to the underlying node.
 func (w *Watched) Follow(ctx context.Context, argv []string) (io.ReadCloser, error) {
 	return w.Node.(interface {
 		Follow(context.Context, []string) (io.ReadCloser, error)
 	}).Follow(ctx, argv)
 }
 
-// shellSession is a shell that is spoken with.
+// shellSession is the standard output and input of a running shell.
 type shellSession struct {
 	io.ReadCloser
 	io.Writer
 }
 
-// watch holds a session, which it gives up before any log command does.
+// watch starts the shell in an SSH session, which is released before that of any log command.
 func (s *SSH) watch(ctx context.Context) (io.ReadWriteCloser, error) {
 	in, to := io.Pipe()
 	from, err := s.follow(ctx, watchScript, []string{"sh"}, sshlink.Command{Input: in, Yields: true})
@@ -67,7 +66,7 @@ func (s *SSH) watch(ctx context.Context) (io.ReadWriteCloser, error) {
 	return shellSession{from, to}, nil
 }
 
-// watch needs a prefix that passes standard input on, as files do.
+// watch starts the shell. The prefix must forward standard input, as it must for file operations.
 func (w *Wrapper) watch(ctx context.Context) (io.ReadWriteCloser, error) {
 	if err := w.startable(ctx, []string{"sh"}); err != nil {
 		return nil, err
@@ -79,48 +78,48 @@ func (w *Wrapper) watch(ctx context.Context) (io.ReadWriteCloser, error) {
 	return shellSession{from, to}, nil
 }
 
-// watchedFile is a small file, or one that is not there.
+// watchedFile is the cache entry for a small or missing file.
 type watchedFile struct {
-	number  int
-	changes int // how often the shell saw another content
-	read    *readFile
+	id      int
+	changes int // number of changes that the shell has detected
+	read    *cachedRead
 }
 
-// readFile is what a read brought that began at that count of changes.
-type readFile struct {
+// cachedRead is the result of a read that started after the last detected change.
+type cachedRead struct {
 	data []byte
 	err  error // nil or fs.ErrNotExist
 }
 
-const maxWatched = 64 // small files of one node
+const maxWatched = 64 // files per node
 
-// ReadFile is that of Node.
+// ReadFile implements Node.
 func (w *Watched) ReadFile(ctx context.Context, path string) ([]byte, error) {
 	if pod := KubeOf(w); pod != nil && pod.Keeps(path) { // the shell would see the generated file
 		return w.Node.ReadFile(ctx, path)
 	}
-	f, seen, held := w.fileNow(ctx, path)
-	if held != nil {
-		return bytes.Clone(held.data), held.err
+	f, changes, cached := w.checkFile(ctx, path)
+	if cached != nil {
+		return bytes.Clone(cached.data), cached.err
 	}
 	data, err := w.Node.ReadFile(ctx, path)
-	if f != nil && (err == nil || errors.Is(err, fs.ErrNotExist)) && w.watcher.take(ctx) == nil {
-		if f.changes == seen {
-			f.read = &readFile{bytes.Clone(data), err}
+	if f != nil && (err == nil || errors.Is(err, fs.ErrNotExist)) && w.watcher.lock(ctx) == nil {
+		if f.changes == changes {
+			f.read = &cachedRead{bytes.Clone(data), err}
 		}
-		w.watcher.giveBack()
+		w.watcher.unlock()
 	}
 	return data, err
 }
 
-// fileNow asks whether the file is as it was; held is then what was read. The
-// file is nil where the shell cannot tell.
-func (w *Watched) fileNow(ctx context.Context, path string) (f *watchedFile, seen int, held *readFile) {
-	if !askable(path) || w.watcher.take(ctx) != nil {
+// checkFile returns a file's cache entry, its change count and, if the file is unchanged, the
+// cached read. The entry is nil if the shell cannot check the file.
+func (w *Watched) checkFile(ctx context.Context, path string) (f *watchedFile, changes int, cached *cachedRead) {
+	if !isWatchable(path) || w.watcher.lock(ctx) != nil {
 		return nil, 0, nil
 	}
-	defer w.watcher.giveBack()
-	if !w.sameProcess(ctx) {
+	defer w.watcher.unlock()
+	if !w.syncShell(ctx) {
 		return nil, 0, nil
 	}
 	f = w.files[path]
@@ -128,36 +127,37 @@ func (w *Watched) fileNow(ctx context.Context, path string) (f *watchedFile, see
 		if len(w.files) >= maxWatched {
 			return nil, 0, nil
 		}
-		f = &watchedFile{number: len(w.files)}
+		f = &watchedFile{id: len(w.files)}
 		w.files[path] = f
 	}
-	r := w.watcher.ask(ctx, "file %d %s", f.number, path)
+	r := w.watcher.query(ctx, "file %d %s", f.id, path)
 	if r.err != nil {
 		return nil, 0, nil
 	}
-	if r.word != "same" {
+	if r.status != "same" {
 		f.changes++
 		f.read = nil
 	}
 	return f, f.changes, f.read
 }
 
-// sameProcess forgets what an earlier shell knew. False: there is none.
-func (w *Watched) sameProcess(ctx context.Context) bool {
-	if !w.watcher.ready(ctx) {
+// syncShell reports whether a shell is running, and invalidates the cache if the shell was
+// replaced.
+func (w *Watched) syncShell(ctx context.Context) bool {
+	if !w.watcher.ensureShell(ctx) {
 		return false
 	}
-	if w.life != w.watcher.life {
-		w.life = w.watcher.life
+	if w.generation != w.watcher.generation {
+		w.generation = w.watcher.generation
 		clear(w.files)
 		for _, l := range w.logs {
-			l.number = 0
+			l.fd = 0
 		}
 	}
 	return true
 }
 
-// askable is a path that a question can hold.
-func askable(path string) bool {
+// isWatchable reports whether a path can be sent in the shell's line protocol.
+func isWatchable(path string) bool {
 	return strings.HasPrefix(path, "/") && !strings.ContainsAny(path, "\n\x00") && !strings.HasSuffix(path, " ")
 }

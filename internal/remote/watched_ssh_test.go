@@ -10,19 +10,19 @@ import (
 	"migrator/internal/remote/sshtest"
 )
 
-// rested is a host with sudo on which a file, a log and a process are watched.
-type rested struct {
-	server        *sshtest.Server
-	node          *Watched
-	file, log     string
-	process       Process
-	next          Cursor
-	shell, before int // the watcher's, and what its children had cost by then
+// idleHost is a host with sudo on which a file, a log and a process are watched.
+type idleHost struct {
+	server                  *sshtest.Server
+	node                    *Watched
+	file, log               string
+	process                 Process
+	next                    Cursor
+	shellPID, initialFaults int // the watcher shell, and the page faults of its children after setup
 }
 
-func atRest(t *testing.T) *rested {
+func newIdleHost(t *testing.T) *idleHost {
 	t.Helper()
-	r := &rested{server: sshtest.Start(t, "127.0.0.2", "LogLevel VERBOSE")}
+	r := &idleHost{server: sshtest.Start(t, "127.0.0.2", "LogLevel VERBOSE")}
 	if os.Geteuid() != 0 {
 		t.Skip("needs root, who may always use sudo")
 	}
@@ -46,13 +46,13 @@ func atRest(t *testing.T) *rested {
 	}
 	r.next = at.Next
 	r.poll(t, "a=1\n", "")
-	r.shell = shellOf(t, r.log)
-	r.before = r.children(t)
+	r.shellPID = findShellPID(t, r.log)
+	r.initialFaults = r.childPageFaults(t)
 	return r
 }
 
-// poll asks what a round asks.
-func (r *rested) poll(t *testing.T, file, lines string) {
+// poll performs the reads of one observer poll.
+func (r *idleHost) poll(t *testing.T, file, lines string) {
 	t.Helper()
 	if data, err := r.node.ReadFile(t.Context(), r.file); err != nil || string(data) != file {
 		t.Errorf("%q, %v; want %q", data, err, file)
@@ -67,14 +67,14 @@ func (r *rested) poll(t *testing.T, file, lines string) {
 	r.next = got.Next
 }
 
-// sessions is how many commands the host was given.
-func (r *rested) sessions() int { return strings.Count(r.server.Log(), "Starting session") }
+// sessions returns the number of commands that the host has received.
+func (r *idleHost) sessions() int { return strings.Count(r.server.Log(), "Starting session") }
 
-// children are the page faults of all processes that the shell ever began and
-// waited for: none begins without one.
-func (r *rested) children(t *testing.T) int {
+// childPageFaults returns the page faults of all children that the shell has reaped. Every new
+// process causes at least one.
+func (r *idleHost) childPageFaults(t *testing.T) int {
 	t.Helper()
-	stat, err := os.ReadFile("/proc/" + strconv.Itoa(r.shell) + "/stat")
+	stat, err := os.ReadFile("/proc/" + strconv.Itoa(r.shellPID) + "/stat")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,10 +86,10 @@ func (r *rested) children(t *testing.T) int {
 	return n
 }
 
-// Eleven processes and fifteen lines in the log of sudo a second and node were
-// what a cluster at rest cost its hosts.
-func TestAtRestAHostSeesNoNewProcessAndNoNewSession(t *testing.T) {
-	r := atRest(t)
+// Without the watcher, an idle cluster costs each node eleven processes and fifteen sudo log lines
+// per second.
+func TestWatched_IdlePollStartsNoProcessOrSession(t *testing.T) {
+	r := newIdleHost(t)
 	sessions := r.sessions()
 	if sessions == 0 {
 		t.Fatal("the host's log names no session, so the test proves nothing")
@@ -115,21 +115,21 @@ func TestAtRestAHostSeesNoNewProcessAndNoNewSession(t *testing.T) {
 	if n := r.sessions() - sessions; n != 0 {
 		t.Errorf("%d new sessions in 20 polls", n)
 	}
-	if n := r.children(t) - r.before; n != 0 {
+	if n := r.childPageFaults(t) - r.initialFaults; n != 0 {
 		t.Errorf("the watcher began processes in 20 polls: %d page faults", n)
 	}
 }
 
-func TestAWatcherWhoseLinkIsCutOrHangs(t *testing.T) {
-	r := atRest(t)
+func TestWatched_SurvivesLostOrHungConnection(t *testing.T) {
+	r := newIdleHost(t)
 	r.server.Cut()
 	put(t, r.file, "a=2\n", 0o640)
 	r.poll(t, "a=2\n", "")
-	eventually(t, func() bool { _, err := os.Stat("/proc/" + strconv.Itoa(r.shell)); return err != nil })
+	eventually(t, func() bool { _, err := os.Stat("/proc/" + strconv.Itoa(r.shellPID)); return err != nil })
 
-	r.node.watcher.next = r.node.watcher.next.Add(-longRest) // begin another one
+	r.node.watcher.retryAt = r.node.watcher.retryAt.Add(-maxWatcherBackoff) // skip the backoff
 	r.poll(t, "a=2\n", "")
-	r.shell = shellOf(t, r.log)
+	r.shellPID = findShellPID(t, r.log)
 	r.server.Pause()
 	put(t, r.file, "a=3\n", 0o640)
 	if r.node.Lives(t.Context(), r.process) {

@@ -19,24 +19,24 @@ import (
 	"migrator/internal/remote/sshtest"
 )
 
-// counted counts what reaches the node beside its watcher.
-type counted struct {
+// countingNode counts the reads that bypass the watcher.
+type countingNode struct {
 	Node
 	n atomic.Int32
 }
 
-func (c *counted) ReadFile(ctx context.Context, path string) ([]byte, error) {
+func (c *countingNode) ReadFile(ctx context.Context, path string) ([]byte, error) {
 	c.n.Add(1)
 	return c.Node.ReadFile(ctx, path)
 }
 
-func (c *counted) Tail(ctx context.Context, path string, from Cursor) (Tailed, error) {
+func (c *countingNode) Tail(ctx context.Context, path string, from Cursor) (Tailed, error) {
 	c.n.Add(1)
 	return c.Node.Tail(ctx, path, from)
 }
 
-// watchedNode is a node behind a shell of each kind, and what reaches it otherwise.
-func watchedNode(t *testing.T, node Node) (*Watched, *counted) {
+// watchedNode wraps a node in a Watched and counts its direct reads.
+func watchedNode(t *testing.T, node Node) (*Watched, *countingNode) {
 	t.Helper()
 	w, ok := Watch(node).(*Watched)
 	if !ok {
@@ -47,12 +47,12 @@ func watchedNode(t *testing.T, node Node) (*Watched, *counted) {
 			t.Error(err)
 		}
 	})
-	c := &counted{Node: w.Node}
+	c := &countingNode{Node: w.Node}
 	w.Node = c
 	return w, c
 }
 
-// shells are those that a node's sh may be, as wrappers that put one into its place.
+// shells returns a wrapper for each installed shell that runs that shell as sh.
 func shells(t *testing.T) map[string]*Wrapper {
 	t.Helper()
 	out := map[string]*Wrapper{}
@@ -71,7 +71,7 @@ func shells(t *testing.T) map[string]*Wrapper {
 	return out
 }
 
-func TestAFileThatDidNotChangeIsNotReadAgain(t *testing.T) {
+func TestWatched_CachesUnchangedFile(t *testing.T) {
 	for name, node := range shells(t) {
 		t.Run(name, func(t *testing.T) {
 			w, c := watchedNode(t, node)
@@ -80,36 +80,36 @@ func TestAFileThatDidNotChangeIsNotReadAgain(t *testing.T) {
 	}
 }
 
-func testWatchedFile(t *testing.T, w *Watched, c *counted) {
+func testWatchedFile(t *testing.T, w *Watched, c *countingNode) {
 	path := filepath.Join(t.TempDir(), "server.properties")
-	reads := func(what, want string, looks int32) {
+	assertRead := func(name, want string, directReads int32) {
 		t.Helper()
-		five := func() int32 {
+		readFiveTimes := func() int32 {
 			c.n.Store(0)
 			for range 5 {
 				data, err := w.ReadFile(t.Context(), path)
 				if want == "" && !errors.Is(err, fs.ErrNotExist) || want != "" && (err != nil || string(data) != want) {
-					t.Fatalf("%s: %q, %v", what, data, err)
+					t.Fatalf("%s: %q, %v", name, data, err)
 				}
 			}
 			return c.n.Load()
 		}
-		n := five()
-		if n < looks {
-			t.Errorf("%s: looked at %d times, want %d", what, n, looks)
+		n := readFiveTimes()
+		if n < directReads {
+			t.Errorf("%s: looked at %d times, want %d", name, n, directReads)
 		}
-		// On a busy machine the watcher answers late, and the file is looked at meanwhile.
-		for tries := 0; n > looks && tries < 20; tries++ {
-			n = five()
+		// On a busy host, the watcher may time out, which causes additional direct reads.
+		for tries := 0; n > directReads && tries < 20; tries++ {
+			n = readFiveTimes()
 		}
-		if n > looks {
-			t.Errorf("%s: still looked at %d times, want %d", what, n, looks)
+		if n > directReads {
+			t.Errorf("%s: still looked at %d times, want %d", name, n, directReads)
 		}
 	}
-	reads("no file", "", 1)
+	assertRead("no file", "", 1)
 	const text = "a=1\n# \\u00fc ü *\t $x `y` \\\n\n  b = 2 \nno end"
 	put(t, path, text, 0o640)
-	reads("a new file", text, 1)
+	assertRead("a new file", text, 1)
 	info, err := os.Stat(path)
 	if err != nil {
 		t.Fatal(err)
@@ -119,21 +119,21 @@ func testWatchedFile(t *testing.T, w *Watched, c *counted) {
 	if err := os.Chtimes(path, info.ModTime(), info.ModTime()); err != nil {
 		t.Fatal(err)
 	}
-	reads("edited in place with the same size and time", edited, 1)
+	assertRead("edited in place with the same size and time", edited, 1)
 	put(t, path+".new", text+"\n", 0o640)
 	if err := os.Rename(path+".new", path); err != nil {
 		t.Fatal(err)
 	}
-	reads("replaced by rename, with an end of its last line", text+"\n", 1)
+	assertRead("replaced by rename, with an end of its last line", text+"\n", 1)
 	put(t, path, strings.Repeat("x=1\n", 20_000), 0o640)
-	reads("too large to be remembered", strings.Repeat("x=1\n", 20_000), 5)
+	assertRead("too large to be remembered", strings.Repeat("x=1\n", 20_000), 5)
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
-	reads("removed", "", 1)
+	assertRead("removed", "", 1)
 }
 
-func TestTheLinesOfALogComeWithoutALook(t *testing.T) {
+func TestWatched_TailsLogThroughShell(t *testing.T) {
 	for name, node := range shells(t) {
 		t.Run(name, func(t *testing.T) {
 			w, c := watchedNode(t, node)
@@ -142,7 +142,7 @@ func TestTheLinesOfALogComeWithoutALook(t *testing.T) {
 	}
 }
 
-func testWatchedLog(t *testing.T, w *Watched, c *counted) {
+func testWatchedLog(t *testing.T, w *Watched, c *countingNode) {
 	path := filepath.Join(t.TempDir(), "server.log")
 	put(t, path, "[1] INFO first\n[2] INFO second\n", 0o640)
 	at, err := w.Tail(t.Context(), path, Cursor{FromEnd: true})
@@ -150,7 +150,7 @@ func testWatchedLog(t *testing.T, w *Watched, c *counted) {
 		t.Fatal(err)
 	}
 	next := at.Next
-	follows := func(what, want string, looks int32) Tailed {
+	assertTail := func(name, want string, directReads int32) Tailed {
 		t.Helper()
 		c.n.Store(0)
 		var got string
@@ -158,16 +158,16 @@ func testWatchedLog(t *testing.T, w *Watched, c *counted) {
 		for range 4 {
 			r, err := w.Tail(t.Context(), path, next)
 			if err != nil {
-				t.Fatalf("%s: %v", what, err)
+				t.Fatalf("%s: %v", name, err)
 			}
 			next, got = r.Next, got+string(r.Data)
 			all.Truncated, all.Lost, all.Rotated = all.Truncated || r.Truncated, all.Lost || r.Lost, all.Rotated || r.Rotated
 		}
 		if got != want {
-			t.Errorf("%s: %q, want %q", what, got, want)
+			t.Errorf("%s: %q, want %q", name, got, want)
 		}
-		if n := c.n.Load(); n > looks {
-			t.Errorf("%s: looked at %d times, want at most %d", what, n, looks)
+		if n := c.n.Load(); n > directReads {
+			t.Errorf("%s: looked at %d times, want at most %d", name, n, directReads)
 		}
 		return all
 	}
@@ -182,36 +182,36 @@ func testWatchedLog(t *testing.T, w *Watched, c *counted) {
 			t.Fatal(err)
 		}
 	}
-	follows("nothing new", "", 0)
+	assertTail("nothing new", "", 0)
 	add(path, "[3]  ERROR \\n ü 'x' \n[4] half")
-	follows("a line and a half", "[3]  ERROR \\n ü 'x' \n", 0)
+	assertTail("a line and a half", "[3]  ERROR \\n ü 'x' \n", 0)
 	add(path, " a line\n")
-	follows("the other half", "[4] half a line\n", 0)
+	assertTail("the other half", "[4] half a line\n", 0)
 	add(path, "[5] last\n")
 	if err := os.Rename(path, path+".1"); err != nil {
 		t.Fatal(err)
 	}
 	add(path+".1", "[6] late\n")
 	add(path, "[7] new file\n[8] b\n")
-	if r := follows("renamed", "[5] last\n[6] late\n[7] new file\n[8] b\n", 3); r.Lost || r.Truncated {
+	if r := assertTail("renamed", "[5] last\n[6] late\n[7] new file\n[8] b\n", 3); r.Lost || r.Truncated {
 		t.Errorf("renamed: %+v, want nothing lost", r)
 	}
 	add(path, "[9] c\n")
-	follows("after the rename", "[9] c\n", 0)
+	assertTail("after the rename", "[9] c\n", 0)
 	put(t, path, "[10] cut\n[11] and written to, until it is longer than before\n", 0o640)
-	if r := follows("cut in place", "[10] cut\n[11] and written to, until it is longer than before\n", 2); !r.Truncated {
+	if r := assertTail("cut in place", "[10] cut\n[11] and written to, until it is longer than before\n", 2); !r.Truncated {
 		t.Errorf("cut in place: %+v", r)
 	}
 	many := strings.Repeat("[12] many lines come at once\n", 700)
 	add(path, many)
-	follows("many lines", many, 1)
+	assertTail("many lines", many, 1)
 	mid := next
 	if r, err := w.Node.Tail(t.Context(), path, mid); err != nil || len(r.Data) > 0 || r.Truncated || r.Lost {
 		t.Errorf("the cursor is none for others: %+v, %v", r, err)
 	}
 }
 
-func TestAProcessIsKnownByItsPropertiesFile(t *testing.T) {
+func TestFind_MatchesPropertiesFile(t *testing.T) {
 	type finder interface {
 		Find(context.Context, string) (Process, error)
 		Lives(context.Context, Process) bool
@@ -228,7 +228,7 @@ func TestAProcessIsKnownByItsPropertiesFile(t *testing.T) {
 			}
 			cmd := sshtest.Kafka(t, properties)
 			var p Process
-			eventually(t, func() (ok bool) { // it has its name once exec is done
+			eventually(t, func() (ok bool) { // the process name changes only after exec
 				var err error
 				p, err = w.Find(t.Context(), properties)
 				return err == nil
@@ -240,17 +240,17 @@ func TestAProcessIsKnownByItsPropertiesFile(t *testing.T) {
 				t.Error("a later process with the same number passes for it")
 			}
 			_ = cmd.Process.Kill()
-			eventually(t, func() bool { return !w.Lives(t.Context(), p) }) // a process nobody waited for is none
+			eventually(t, func() bool { return !w.Lives(t.Context(), p) }) // a zombie counts as exited
 			sshtest.Kafka(t, properties)
 			eventually(t, func() bool { _, err := w.Find(t.Context(), properties); return err == nil })
 			sshtest.Kafka(t, properties)
-			eventually(t, func() bool { _, err := w.Find(t.Context(), properties); return err != nil }) // which of two is it?
+			eventually(t, func() bool { _, err := w.Find(t.Context(), properties); return err != nil }) // two matches are ambiguous
 		})
 	}
 }
 
-// A shell that is gone, hangs or talks nonsense brings no fact: the node is read.
-func TestAWatcherThatFailsIsNotBelieved(t *testing.T) {
+// If the shell exits, hangs or returns invalid output, reads fall back to the node.
+func TestWatched_FallsBackWhenShellFails(t *testing.T) {
 	for name, node := range shells(t) {
 		t.Run(name, func(t *testing.T) {
 			w, c := watchedNode(t, node)
@@ -262,7 +262,7 @@ func TestAWatcherThatFailsIsNotBelieved(t *testing.T) {
 			if _, err := w.Tail(t.Context(), path, Cursor{FromEnd: true}); err != nil {
 				t.Fatal(err)
 			}
-			pid := shellOf(t, path)
+			pid := findShellPID(t, path)
 			_ = syscall.Kill(pid, syscall.SIGSTOP)
 			put(t, path, "a=2\n", 0o640)
 			begun := time.Now()
@@ -275,13 +275,13 @@ func TestAWatcherThatFailsIsNotBelieved(t *testing.T) {
 			if _, err := w.ReadFile(t.Context(), path); err != nil || c.n.Load() != 1 {
 				t.Errorf("%d looks, %v; want one without a watcher", c.n.Load(), err)
 			}
-			eventually(t, func() bool { return syscall.Kill(pid, 0) != nil }) // it ends with its input
+			eventually(t, func() bool { return syscall.Kill(pid, 0) != nil }) // the shell exits when its input is closed
 		})
 	}
 }
 
-// shellOf is the process of a watcher's shell.
-func shellOf(t *testing.T, path string) int {
+// findShellPID returns the PID of the watcher shell that has path open.
+func findShellPID(t *testing.T, path string) int {
 	t.Helper()
 	found, err := filepath.Glob("/proc/[0-9]*/cmdline")
 	if err != nil {

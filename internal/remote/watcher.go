@@ -11,109 +11,110 @@ import (
 )
 
 const (
-	// answerLimit is how long a watcher may take to begin, and for an answer; who
-	// hears nothing looks for himself.
-	answerLimit = 2 * time.Second
-	beginLimit  = 3 * time.Second
-	// A watcher that ended is not begun again at each question.
-	firstRest = 5 * time.Second
-	longRest  = 5 * time.Minute
-	maxLine   = 128 << 10 // bytes of one line of an answer
-	maxAnswer = 512 << 10
+	// These timeouts bound a query and the start of the shell. After a timeout, the caller reads
+	// from the node directly.
+	watcherReplyTimeout = 2 * time.Second
+	watcherStartTimeout = 3 * time.Second
+	// A failed shell is restarted with exponential backoff.
+	minWatcherBackoff = 5 * time.Second
+	maxWatcherBackoff = 5 * time.Minute
+	maxLine           = 128 << 10 // bytes per line of a reply
+	maxReply          = 512 << 10
 )
 
-// watcher is a shell on a node that tells what changed there: see watchScript.
-// Its fields belong to who has the turn.
+// watcher manages a shell that reports changes on a node; see watchScript. Callers must hold the
+// lock to access its fields.
 type watcher struct {
-	turn  chan struct{}
-	begin func(context.Context) (io.ReadWriteCloser, error)
+	sem   chan struct{}
+	start func(context.Context) (io.ReadWriteCloser, error)
 
-	shell io.ReadWriteCloser // nil while there is none
-	from  *bufio.Reader
-	life  int // counts the shells: what one remembers the next does not know
-	rest  time.Duration
-	next  time.Time // none is begun before
-	over  bool
+	shell      io.ReadWriteCloser // nil if no shell is running
+	from       *bufio.Reader
+	generation int // incremented for each new shell, which starts with no state
+	backoff    time.Duration
+	retryAt    time.Time // end of the backoff
+	closed     bool
 }
 
-func newWatcher(begin func(context.Context) (io.ReadWriteCloser, error)) *watcher {
-	return &watcher{turn: make(chan struct{}, 1), begin: begin}
+func newWatcher(start func(context.Context) (io.ReadWriteCloser, error)) *watcher {
+	return &watcher{sem: make(chan struct{}, 1), start: start}
 }
 
-func (w *watcher) take(ctx context.Context) error {
+func (w *watcher) lock(ctx context.Context) error {
 	select {
-	case w.turn <- struct{}{}:
+	case w.sem <- struct{}{}:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-func (w *watcher) giveBack() { <-w.turn }
+func (w *watcher) unlock() { <-w.sem }
 
-// ready begins a shell if there is none and may be one.
-func (w *watcher) ready(ctx context.Context) bool {
+// ensureShell starts a shell if needed, unless the watcher is closed or backing off. It reports
+// whether a shell is running.
+func (w *watcher) ensureShell(ctx context.Context) bool {
 	if w.shell != nil {
 		return true
 	}
-	if w.over || time.Now().Before(w.next) {
+	if w.closed || time.Now().Before(w.retryAt) {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, beginLimit)
+	ctx, cancel := context.WithTimeout(ctx, watcherStartTimeout)
 	defer cancel()
-	shell, err := w.begin(ctx)
+	shell, err := w.start(ctx)
 	if err != nil {
-		w.pause()
+		w.increaseBackoff()
 		return false
 	}
 	w.shell, w.from = shell, bufio.NewReaderSize(shell, maxLine)
-	w.life++
+	w.generation++
 	return true
 }
 
-func (w *watcher) pause() {
-	w.rest = min(max(firstRest, 2*w.rest), longRest)
-	w.next = time.Now().Add(w.rest)
+func (w *watcher) increaseBackoff() {
+	w.backoff = min(max(minWatcherBackoff, 2*w.backoff), maxWatcherBackoff)
+	w.retryAt = time.Now().Add(w.backoff)
 }
 
-// reply is the answer to one question.
+// reply is the response to one query.
 type reply struct {
-	data []byte // lines
-	word string
-	err  error
+	data   []byte // lines
+	status string
+	err    error
 }
 
-// ask puts one question. After an error the shell is given up: a late answer
-// would pass for that to the next question.
-func (w *watcher) ask(ctx context.Context, format string, args ...any) reply {
-	if !w.ready(ctx) {
+// query sends one request to the shell. It closes the shell after an error, because a late reply
+// would be mistaken for the reply to the next request.
+func (w *watcher) query(ctx context.Context, format string, args ...any) reply {
+	if !w.ensureShell(ctx) {
 		return reply{err: errUnwatched}
 	}
-	ctx, cancel := context.WithTimeout(ctx, answerLimit)
+	ctx, cancel := context.WithTimeout(ctx, watcherReplyTimeout)
 	defer cancel()
-	answered := make(chan reply, 1)
+	replies := make(chan reply, 1)
 	shell, from := w.shell, w.from
-	go func() { answered <- exchange(shell, from, fmt.Sprintf(format, args...)) }()
+	go func() { replies <- exchange(shell, from, fmt.Sprintf(format, args...)) }()
 	var r reply
 	select {
-	case r = <-answered:
+	case r = <-replies:
 	case <-ctx.Done():
 		r.err = ctx.Err()
 	}
 	if r.err != nil {
 		w.shell, w.from = nil, nil
-		w.pause()
-		go shell.Close() // on a link that hangs this takes seconds
+		w.increaseBackoff()
+		go shell.Close() // takes seconds on a hung connection
 		return r
 	}
-	w.rest = 0
+	w.backoff = 0
 	return r
 }
 
 var errUnwatched = errors.New("no watcher is running on the node")
 
-func exchange(to io.Writer, from *bufio.Reader, question string) reply {
-	if _, err := io.WriteString(to, question+"\n"); err != nil {
+func exchange(to io.Writer, from *bufio.Reader, request string) reply {
+	if _, err := io.WriteString(to, request+"\n"); err != nil {
 		return reply{err: err}
 	}
 	var r reply
@@ -124,25 +125,25 @@ func exchange(to io.Writer, from *bufio.Reader, question string) reply {
 		}
 		data, more := bytes.CutPrefix(line, []byte("="))
 		if !more {
-			r.word = string(bytes.TrimSuffix(line, []byte("\n")))
+			r.status = string(bytes.TrimSuffix(line, []byte("\n")))
 			return r
 		}
-		if len(r.data)+len(data) > maxAnswer {
+		if len(r.data)+len(data) > maxReply {
 			return reply{err: ErrTooLarge}
 		}
 		r.data = append(r.data, data...)
 	}
 }
 
-// close ends the shell, and none begins any more.
+// close stops the shell and prevents restarts.
 func (w *watcher) close() error {
-	ctx, cancel := context.WithTimeout(context.Background(), answerLimit+beginLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), watcherReplyTimeout+watcherStartTimeout)
 	defer cancel()
-	if err := w.take(ctx); err != nil {
+	if err := w.lock(ctx); err != nil {
 		return fmt.Errorf("stop the watcher: %w", err)
 	}
-	defer w.giveBack()
-	w.over = true
+	defer w.unlock()
+	w.closed = true
 	if w.shell == nil {
 		return nil
 	}

@@ -12,21 +12,21 @@ import (
 	"migrator/internal/phases/upgrade"
 )
 
-// ChooseSoftware answers whether the nodes can get their former software back.
+// ChooseSoftware determines whether the nodes can be reverted to their previous Kafka version.
 func ChooseSoftware(c upgrade.Cluster) Choice {
 	series := catalog.Downgrade(c.State.Phase).Installs
 	choice := Choice{Route: S, To: plan.FormerSoftware, Why: "to Kafka " + c.Migration.Before(series)}
 	choice.Refused, choice.Unknown = c.DowngradeBlocker(series)
-	// The facts may not show yet what such a plan has just done.
+	// The snapshot may not reflect the latest changes of a running plan yet.
 	if run := c.State.Run; run != nil && choice.Refused == "" && !run.Plan.Revert {
-		if row, _ := catalog.Named(run.Plan.Called()); row.Confirm || !row.Journey {
-			choice.Refused = "the plan " + row.Name + " has started"
+		if spec, _ := catalog.Named(run.Plan.Called()); spec.Confirm || !spec.Journey {
+			choice.Refused = "the plan " + spec.Name + " has started"
 		}
 	}
 	return choice
 }
 
-// software makes the plan that puts it back.
+// software builds the plan that reinstalls the previous Kafka version.
 func software(in Inputs) (planner.Built, Choice, error) {
 	c := upgrade.Cluster{Migration: in.Migration, State: in.State, Snapshot: in.Snapshot}
 	choice := ChooseSoftware(c)
@@ -35,7 +35,7 @@ func software(in Inputs) (planner.Built, Choice, error) {
 	}
 	for _, n := range c.Rolled(in.Plan.Installs) {
 		running, known := in.Snapshot.Running[n.ID].Get()
-		if _, ours := in.State.Software[n.ID]; !ours && !in.Snapshot.API[n.ID].Known() && (running || !known) {
+		if _, installed := in.State.Software[n.ID]; !installed && !in.Snapshot.API[n.ID].Known() && (running || !known) {
 			choice.Unknown = true
 			return planner.Built{}, choice, fmt.Errorf("revert to the previous Kafka version: the version of %s is unknown: %s", n.Name(), in.Snapshot.API[n.ID].Cause())
 		}
@@ -44,7 +44,7 @@ func software(in Inputs) (planner.Built, Choice, error) {
 	for _, s := range in.Plan.Steps {
 		step := b.Step
 		if s.Kind == plan.Roll {
-			step = func(s catalog.Step) error { return b.Roll(s, b.unpinned) }
+			step = func(s catalog.Step) error { return b.Roll(s, b.unpinProtocol) }
 		}
 		if err := step(s); err != nil {
 			return planner.Built{}, choice, fmt.Errorf("revert to the previous Kafka version: %w", err)
@@ -55,9 +55,10 @@ func software(in Inputs) (planner.Built, Choice, error) {
 	return planner.Built{Plan: sealed, Contents: b.Contents}, choice, err
 }
 
-// unpinned is a node's file without the protocol version that the plan software wrote
-// into it. Any other file stays: it suits the former software too.
-func (b *backBuilder) unpinned(n config.Node, _ cluster.Mode) (before, after string, diff plan.Diff, err error) {
+// unpinProtocol returns a node's properties file as it was before the software plan pinned the
+// protocol version. Any other file is left unchanged, because it also works with the previous
+// version.
+func (b *backBuilder) unpinProtocol(n config.Node, _ cluster.Mode) (before, after string, diff plan.Diff, err error) {
 	before, after, diff, err = b.Edited(n, "")
 	original := b.in.State.Unpinned[before]
 	if err != nil || original == "" {

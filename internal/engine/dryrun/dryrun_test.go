@@ -8,16 +8,16 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-func TestZooKeeperIsTakenAsWritableOnlyWhenItAnswers(t *testing.T) {
+func TestAssumeWritable_RequiresReachableZooKeeper(t *testing.T) {
 	begun := time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
-	silent := facts.Snapshot{ClusterID: facts.Unknown[string]("timeout", "znode", begun)}
-	assumeWritable(&silent)
-	if silent.Writable.Known() {
+	unreachable := facts.Snapshot{ClusterID: facts.Unknown[string]("timeout", "znode", begun)}
+	assumeWritable(&unreachable)
+	if unreachable.Writable.Known() {
 		t.Error("a ZooKeeper that did not answer counts as writable")
 	}
-	answering := facts.Snapshot{ClusterID: facts.Known("A43R", "znode", begun)}
-	assumeWritable(&answering)
-	if ok, known := answering.Writable.Get(); !ok || !known || !strings.Contains(answering.Writable.Source(), "no write was attempted") {
-		t.Errorf("writable %v, known %v, source %q", ok, known, answering.Writable.Source())
+	reachable := facts.Snapshot{ClusterID: facts.Known("A43R", "znode", begun)}
+	assumeWritable(&reachable)
+	if ok, known := reachable.Writable.Get(); !ok || !known || !strings.Contains(reachable.Writable.Source(), "no write was attempted") {
+		t.Errorf("writable %v, known %v, source %q", ok, known, reachable.Writable.Source())
 	}
 }

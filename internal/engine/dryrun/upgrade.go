@@ -14,14 +14,14 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// state is as much of a journal as the facts tell.
+// state approximates the journal state from the observed facts.
 func (s *Seen) state(m config.Migration) record.State {
 	state := record.New()
 	state.Phase, state.ClusterID = s.Located.Phase, s.ClusterID
 	if !m.Journey() || !s.Snapshot.Ended() {
 		return state
 	}
-	state.Phase = cluster.Finalize // also while a broker is down
+	state.Phase = cluster.Finalize // even while a broker is down
 	state.Onward = !slices.ContainsFunc(m.Inventory().Controllers, func(n cluster.Node) bool {
 		mode, _ := s.Snapshot.Mode(n).Get()
 		return mode == cluster.KRaftMigrating
@@ -32,8 +32,8 @@ func (s *Seen) state(m config.Migration) record.State {
 	return state
 }
 
-// Routes outline the plans that are left: by the chosen route, and by the other one
-// while that is a choice.
+// Routes outlines the remaining plans on the configured route. It adds the other route if that one
+// needs a different number of broker restarts.
 func (s *Seen) Routes(m config.Migration, restart time.Duration) []planner.Route {
 	chosen := m.Route
 	out := []planner.Route{s.outline(m, config.Documented, restart), s.outline(m, config.Express, restart)}
@@ -46,7 +46,7 @@ func (s *Seen) Routes(m config.Migration, restart time.Duration) []planner.Route
 	return out
 }
 
-// GuessedRestart is the time of a broker restart without roll.restart_time.
+// GuessedRestart is the assumed duration of a broker restart if roll.restart_time is not set.
 const GuessedRestart = 10 * time.Second
 
 // Remaining outlines the plans that are left on the configured route. If the phase is
@@ -61,8 +61,8 @@ func (s *Seen) Remaining(m config.Migration) planner.Route {
 func (s *Seen) outline(m config.Migration, route string, restart time.Duration) planner.Route {
 	state := s.state(m)
 	m.Route = route
-	rows := slices.DeleteFunc(phases.CourseOf(m, state, s.Snapshot).Plans(), func(p catalog.Plan) bool {
+	plans := slices.DeleteFunc(phases.CourseOf(m, state, s.Snapshot).Plans(), func(p catalog.Plan) bool {
 		return p.OnDemand || p.To.Index() < s.Offered.Index() || state.Onward && !p.Journey
 	})
-	return planner.Outline(m, s.Snapshot, rows, restart)
+	return planner.Outline(m, s.Snapshot, plans, restart)
 }

@@ -11,95 +11,94 @@ import (
 	"migrator/internal/remote"
 )
 
-// account is as whom a node runs, in numbers: a name may be another user in a
-// container than on its machine. The zero account is nobody that we know of.
+// account identifies the user that a node runs as. The IDs are numeric, because a name can refer to
+// different users in a container and on its host. The zero value is an unknown user.
 type account struct {
 	uid, gid string
-	groups   []string // gid among them
+	groups   []string // includes gid
 }
 
-// free may read and write whatever belongs to others, or is not known: nothing
-// is to be given to it.
-func (a account) free() bool { return a.uid == "" || a.uid == "0" }
+// isRootOrUnknown reports whether the user is root or unknown. Neither case needs a chown.
+func (a account) isRootOrUnknown() bool { return a.uid == "" || a.uid == "0" }
 
-// runsAs asks who will read what is written for a node: migrations.yaml, else the
-// unit or the container that its start command names.
-func runsAs(ctx context.Context, n config.Node, node remote.Node) (account, error) {
+// resolveAccount returns the user that must be able to read a node's files. It uses
+// migrations.yaml, or else the unit or container named in the start command.
+func resolveAccount(ctx context.Context, n config.Node, node remote.Node) (account, error) {
 	m, ok := n.Manager()
 	switch {
 	case n.User != "":
 		user, group, _ := strings.Cut(n.User, ":")
-		return accountOf(ctx, n, node, "migrations.yaml", user, group)
-	case !ok || slices.Contains(m.Program, "--user"): // which runs units as whoever asks it
+		return lookupAccount(ctx, n, node, "migrations.yaml", user, group)
+	case !ok || slices.Contains(m.Program, "--user"): // systemctl --user runs units as the caller
 		return account{}, nil
 	case m.Kind == "docker":
-		return ofContainer(ctx, n, node, m)
+		return containerAccount(ctx, n, node, m)
 	default:
-		return ofUnit(ctx, n, node, m)
+		return unitAccount(ctx, n, node, m)
 	}
 }
 
-func ofUnit(ctx context.Context, n config.Node, node remote.Node, m config.Manager) (account, error) {
+func unitAccount(ctx context.Context, n config.Node, node remote.Node, m config.Manager) (account, error) {
 	text, ok, err := asked(ctx, n, node, m, "show", "-p", "LoadState", "-p", "User", "-p", "Group", "-p", "DynamicUser", m.Unit)
 	if err != nil || !ok {
 		return account{}, err
 	}
-	has := map[string]string{}
+	props := map[string]string{}
 	for line := range strings.Lines(text) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-		has[key] = value
+		props[key] = value
 	}
 	switch {
-	case has["LoadState"] != "loaded": // missing or masked: its start will say so
+	case props["LoadState"] != "loaded": // missing or masked; the start command reports that
 		return account{}, nil
-	case has["DynamicUser"] == "yes":
+	case props["DynamicUser"] == "yes":
 		return account{}, fmt.Errorf("%s runs as a transient user (unit %s has DynamicUser=yes), which cannot own files before the unit starts: set User= to an existing user, then run `migrator retry`", label(n), m.Unit)
-	case has["User"] == "":
+	case props["User"] == "":
 		return account{uid: "0"}, nil
 	}
-	return accountOf(ctx, n, node, "the unit "+m.Unit, has["User"], has["Group"])
+	return lookupAccount(ctx, n, node, "the unit "+m.Unit, props["User"], props["Group"])
 }
 
-// accountOf finds the numbers of names on the node's machine.
-func accountOf(ctx context.Context, n config.Node, node remote.Node, says, user, group string) (account, error) {
+// lookupAccount resolves user and group names to numeric IDs on the node's host.
+func lookupAccount(ctx context.Context, n config.Node, node remote.Node, source, user, group string) (account, error) {
 	var a account
 	for _, q := range []struct {
-		what string
-		to   func(string)
+		flag string
+		set  func(string)
 	}{
 		{"-u", func(s string) { a.uid = s }},
 		{"-g", func(s string) { a.gid = s }},
 		{"-G", func(s string) { a.groups = strings.Fields(s) }},
 	} {
-		text, ok, err := answer(ctx, n, node, []string{"id", q.what, user})
+		text, ok, err := runQuery(ctx, n, node, []string{"id", q.flag, user})
 		switch {
 		case err != nil:
 			return account{}, err
 		case ok:
-			q.to(strings.TrimSpace(text))
-		case !number(user):
-			return account{}, fmt.Errorf("%s runs as user %s according to %s, but that user does not exist on its host: create the user or correct the name, then run `migrator retry`", label(n), user, says)
+			q.set(strings.TrimSpace(text))
+		case !isNumeric(user):
+			return account{}, fmt.Errorf("%s runs as user %s according to %s, but that user does not exist on its host: create the user or correct the name, then run `migrator retry`", label(n), user, source)
 		}
 	}
-	if a.uid == "" { // a number needs no name
+	if a.uid == "" { // a numeric ID needs no passwd entry
 		a.uid, a.gid = user, "0"
 	}
-	if group == "" || number(group) {
-		return a.in(group), nil
+	if group == "" || isNumeric(group) {
+		return a.withGroup(group), nil
 	}
-	text, ok, err := answer(ctx, n, node, []string{"getent", "group", group})
+	text, ok, err := runQuery(ctx, n, node, []string{"getent", "group", group})
 	if err != nil {
 		return account{}, err
 	}
-	f := entry(text, group)
+	f := findPasswdEntry(text, group)
 	if !ok || len(f) < 3 {
-		return account{}, fmt.Errorf("%s runs with group %s according to %s, but that group does not exist on its host: create the group or correct the name, then run `migrator retry`", label(n), group, says)
+		return account{}, fmt.Errorf("%s runs with group %s according to %s, but that group does not exist on its host: create the group or correct the name, then run `migrator retry`", label(n), group, source)
 	}
-	return a.in(f[2]), nil
+	return a.withGroup(f[2]), nil
 }
 
-// in is the account with a group of its own choice, if it has one.
-func (a account) in(gid string) account {
+// withGroup returns the account with gid as its primary group, unless gid is empty.
+func (a account) withGroup(gid string) account {
 	if gid != "" {
 		a.gid = gid
 	}
@@ -109,8 +108,8 @@ func (a account) in(gid string) account {
 	return a
 }
 
-// ofContainer reads the names where they count, inside; the container need not run.
-func ofContainer(ctx context.Context, n config.Node, node remote.Node, m config.Manager) (account, error) {
+// containerAccount resolves user and group names inside the container, which may be stopped.
+func containerAccount(ctx context.Context, n config.Node, node remote.Node, m config.Manager) (account, error) {
 	text, ok, err := asked(ctx, n, node, m, "inspect", "--type=container", "--format={{.Config.User}}", m.Unit)
 	if err != nil || !ok {
 		return account{}, err
@@ -120,61 +119,61 @@ func ofContainer(ctx context.Context, n config.Node, node remote.Node, m config.
 	if user == "" || user == "0" || user == "root" {
 		return account{uid: "0"}, nil
 	}
-	if !number(user) || group == "" {
+	if !isNumeric(user) || group == "" {
 		users, _, err := asked(ctx, n, node, m, "cp", m.Unit+":/etc/passwd", "-")
 		if err != nil {
 			return account{}, err
 		}
-		switch f := entry(users, user); {
+		switch f := findPasswdEntry(users, user); {
 		case len(f) >= 4:
 			a.uid = f[2]
 			if group == "" {
 				a.gid = f[3]
 			}
-		case !number(user):
+		case !isNumeric(user):
 			return account{}, fmt.Errorf("%s runs as user %s in the container %s, but that user was not found in the container: set the node's `user:` to the numeric ID in migrations.yaml, then run `migrator retry`", label(n), user, m.Unit)
 		case group == "":
 			a.gid = "0"
 		}
 	}
-	if !number(a.gid) {
+	if !isNumeric(a.gid) {
 		groups, _, err := asked(ctx, n, node, m, "cp", m.Unit+":/etc/group", "-")
-		f := entry(groups, group)
+		f := findPasswdEntry(groups, group)
 		if err != nil || len(f) < 3 {
 			return account{}, fmt.Errorf("%s runs with group %s in the container %s, but that group was not found in the container: set the node's `user: \"UID:GID\"` in migrations.yaml, then run `migrator retry`", label(n), group, m.Unit)
 		}
 		a.gid = f[2]
 	}
-	return a.in(""), nil
+	return a.withGroup(""), nil
 }
 
-// entry finds a name or number in a text like /etc/passwd, also in a tar stream
-// of that file, whose header and end are zero bytes.
-func entry(text, who string) []string {
+// findPasswdEntry finds a name or ID in /etc/passwd or /etc/group. It also accepts a tar stream of
+// the file, whose header and trailer are padded with zero bytes.
+func findPasswdEntry(text, nameOrID string) []string {
 	for _, line := range strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == 0 }) {
-		if f := strings.Split(line, ":"); len(f) >= 3 && (f[0] == who || f[2] == who) {
+		if f := strings.Split(line, ":"); len(f) >= 3 && (f[0] == nameOrID || f[2] == nameOrID) {
 			return f
 		}
 	}
 	return nil
 }
 
-func number(s string) bool {
+func isNumeric(s string) bool {
 	return s != "" && strings.Trim(s, "0123456789") == ""
 }
 
-// asked puts a question to a node's manager. Where sudo allows only some
-// commands, a question may need no sudo at all; ok is false where no way answers.
-func asked(ctx context.Context, n config.Node, node remote.Node, m config.Manager, question ...string) (text string, ok bool, err error) {
-	text, ok, err = answer(ctx, n, node, m.Command(question...))
+// asked sends a read-only query to a node's service manager. If the query fails, it is retried
+// without sudo, which may allow only some commands. ok is false if no attempt succeeds.
+func asked(ctx context.Context, n config.Node, node remote.Node, m config.Manager, args ...string) (text string, ok bool, err error) {
+	text, ok, err = runQuery(ctx, n, node, m.Command(args...))
 	if bare, other := m.Bare(); err == nil && !ok && other {
-		return answer(ctx, n, node, bare.Command(question...))
+		return runQuery(ctx, n, node, bare.Command(args...))
 	}
 	return text, ok, err
 }
 
-// answer is what a command that changes nothing says; ok is false unless it exits 0.
-func answer(ctx context.Context, n config.Node, node remote.Node, argv []string) (text string, ok bool, err error) {
+// runQuery runs a read-only command and returns its output. ok reports whether it exited with 0.
+func runQuery(ctx context.Context, n config.Node, node remote.Node, argv []string) (text string, ok bool, err error) {
 	err = persist(ctx, func() error {
 		limited, cancel := context.WithTimeout(ctx, lookLimit)
 		defer cancel()

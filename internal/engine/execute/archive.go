@@ -11,8 +11,8 @@ import (
 	"migrator/internal/remote"
 )
 
-// archive moves a controller's folder aside: one that ever joined is never
-// formatted again under the same directory.
+// archive moves a controller's log directory to a backup location. A directory that has been part
+// of a quorum is never formatted again.
 func (e *Executor) archive(ctx context.Context, t Task) (Result, error) {
 	n, node, err := e.node(t)
 	if err != nil {
@@ -38,7 +38,7 @@ func (e *Executor) archive(ctx context.Context, t Task) (Result, error) {
 			if err == nil || wayBroke(err) {
 				return err
 			}
-			res.Detail, err = emptied(ctx, node, n, t.Action, err)
+			res.Detail, err = archiveContents(ctx, node, n, t.Action, err)
 			return err
 		case !tried:
 			res.Detail = "there is no directory to move"
@@ -48,11 +48,11 @@ func (e *Executor) archive(ctx context.Context, t Task) (Result, error) {
 	return res, err
 }
 
-// emptied keeps what a folder holds of the quorum in a folder within it. A volume of
-// its own cannot be renamed where it is mounted, and a folder whose parent is not ours
-// neither. What else lies there, such as lost+found, stays.
-func emptied(ctx context.Context, node remote.Node, n config.Node, a plan.Action, refused error) (detail string, err error) {
-	var there []string
+// archiveContents moves the quorum files into a subdirectory, for a directory that cannot be
+// renamed because it is a mount point or its parent is not writable. Other entries, such as
+// lost+found, stay in place.
+func archiveContents(ctx context.Context, node remote.Node, n config.Node, a plan.Action, renameErr error) (detail string, err error) {
+	var existing []string
 	for _, name := range plan.QuorumFiles() {
 		file := path.Join(a.Path, name)
 		info, err := node.Stat(ctx, file)
@@ -60,40 +60,40 @@ func emptied(ctx context.Context, node remote.Node, n config.Node, a plan.Action
 			return "", fmt.Errorf("%s on %s: %w", file, label(n), err)
 		}
 		if info.Exists {
-			there = append(there, file)
+			existing = append(existing, file)
 		}
 	}
-	if len(there) == 0 {
+	if len(existing) == 0 {
 		return "the directory was left in place; it contains no quorum data", nil
 	}
 	err = command(ctx, node, n, "archive", []string{"mkdir", "-p", "--", a.Inside()})
 	if err == nil {
-		err = command(ctx, node, n, "archive", slices.Concat([]string{"mv", "--"}, there, []string{a.Inside()}))
+		err = command(ctx, node, n, "archive", slices.Concat([]string{"mv", "--"}, existing, []string{a.Inside()}))
 	}
 	if err != nil {
-		return "", fmt.Errorf("%w; its contents cannot be moved into a subdirectory either: %w", refused, err)
+		return "", fmt.Errorf("%w; its contents cannot be moved into a subdirectory either: %w", renameErr, err)
 	}
-	return fmt.Sprintf("the directory cannot be renamed (%v), so its contents were moved to %s", refused, a.Inside()), nil
+	return fmt.Sprintf("the directory cannot be renamed (%v), so its contents were moved to %s", renameErr, a.Inside()), nil
 }
 
-// checkPermanentStop tries, before a controller is stopped for good, what has to be done once
-// no controller is left in the cluster.
+// checkPermanentStop runs before a controller is stopped permanently. It tests the operations that
+// must succeed later, when the cluster has no controller.
 func (e *Executor) checkPermanentStop(ctx context.Context, node remote.Node, n config.Node, step plan.Step) error {
 	if err := checkArchivable(ctx, node, n, step); err != nil {
 		return err
 	}
 	for _, path := range []string{"/controller", "/migration"} {
 		limited, cancel := context.WithTimeout(ctx, lookLimit)
-		may, err := e.zk.MayDelete(limited, path)
+		allowed, err := e.zk.MayDelete(limited, path)
 		cancel()
-		if err == nil && !may { // a ZooKeeper that is silent says nothing of rights
+		if err == nil && !allowed { // an unreachable ZooKeeper does not imply a missing permission
 			return fmt.Errorf("%s was not stopped, because ZooKeeper would not allow migrator to delete %s afterward: give migrator the brokers' ZooKeeper credentials, or grant it the delete permission on the parent znode", label(n), path)
 		}
 	}
 	return nil
 }
 
-// checkArchivable tries what the move of a controller's folder needs.
+// checkArchivable verifies that a controller's log directory can be archived.
 func checkArchivable(ctx context.Context, node remote.Node, n config.Node, step plan.Step) error {
 	for _, a := range step.Actions {
 		if a.Kind != plan.Archive || a.Node == nil || *a.Node != n.ID {
@@ -104,12 +104,12 @@ func checkArchivable(ctx context.Context, node remote.Node, n config.Node, step 
 			if err != nil || !info.Exists {
 				return err
 			}
-			within := makes(ctx, node, n, a.Inside())
-			if within == nil || wayBroke(within) {
-				return within
+			subdirErr := probeMkdir(ctx, node, n, a.Inside())
+			if subdirErr == nil || wayBroke(subdirErr) {
+				return subdirErr
 			}
-			if beside := makes(ctx, node, n, a.Argv[len(a.Argv)-1]); beside != nil {
-				return fmt.Errorf("%w; %w", within, beside)
+			if siblingErr := probeMkdir(ctx, node, n, a.Argv[len(a.Argv)-1]); siblingErr != nil {
+				return fmt.Errorf("%w; %w", subdirErr, siblingErr)
 			}
 			return nil
 		})
@@ -120,10 +120,10 @@ func checkArchivable(ctx context.Context, node remote.Node, n config.Node, step 
 	return nil
 }
 
-// makes tries whether a folder can be made at a place, and leaves none behind.
-func makes(ctx context.Context, node remote.Node, n config.Node, folder string) error {
-	if err := command(ctx, node, n, "test archiving on", []string{"mkdir", "-p", "--", folder}); err != nil {
+// probeMkdir tests whether a directory can be created, and then removes it.
+func probeMkdir(ctx context.Context, node remote.Node, n config.Node, dir string) error {
+	if err := command(ctx, node, n, "test archiving on", []string{"mkdir", "-p", "--", dir}); err != nil {
 		return err
 	}
-	return command(ctx, node, n, "test archiving on", []string{"rmdir", "--", folder})
+	return command(ctx, node, n, "test archiving on", []string{"rmdir", "--", dir})
 }

@@ -14,12 +14,11 @@ import (
 	"migrator/internal/zkread"
 )
 
-// volume is this machine with a folder that cannot be renamed, as where a volume is
-// mounted.
+// volume is the local host with a simulated mount point, which cannot be renamed.
 type volume struct {
 	remote.Node
-	mount string
-	full  bool // nothing can be made in it, nor beside it
+	mount    string
+	readOnly bool // mkdir fails both inside and next to the mount point
 }
 
 func (v volume) Run(ctx context.Context, argv []string) (remote.Result, error) {
@@ -28,13 +27,13 @@ func (v volume) Run(ctx context.Context, argv []string) (remote.Result, error) {
 		return remote.Result{Exit: 1}, nil
 	case argv[0] == "mv" && slices.Contains(argv[:len(argv)-1], v.mount):
 		return remote.Result{Exit: 1, Stderr: "mv: cannot move: Device or resource busy"}, nil
-	case argv[0] == "mkdir" && v.full:
+	case argv[0] == "mkdir" && v.readOnly:
 		return remote.Result{Exit: 1, Stderr: "mkdir: cannot create directory: Read-only file system"}, nil
 	}
 	return v.Node.Run(ctx, argv)
 }
 
-func onVolume(t *testing.T) (*Executor, *volume, Task) {
+func newVolumeFixture(t *testing.T) (*Executor, *volume, Task) {
 	v := &volume{Node: remote.NewLocal(), mount: filepath.Join(t.TempDir(), "meta")}
 	for _, dir := range []string{"__cluster_metadata-0", "lost+found"} {
 		if err := os.MkdirAll(filepath.Join(v.mount, dir), 0o700); err != nil {
@@ -52,17 +51,17 @@ func onVolume(t *testing.T) (*Executor, *volume, Task) {
 	return e, v, do
 }
 
-// A controller's folder that is a volume of its own held the way back for ever, with
-// all controllers stopped: mv said that it is busy, and each retry the same.
-func TestTheContentOfAVolumeIsMovedWithinIt(t *testing.T) {
-	e, v, do := onVolume(t)
-	for range 2 { // the second time as after a retry
+// Renaming a mount point fails with EBUSY on every retry. That must not block a revert while all
+// controllers are stopped.
+func TestArchive_MovesMountPointContentsIntoSubdirectory(t *testing.T) {
+	e, v, do := newVolumeFixture(t)
+	for range 2 { // the second run simulates a retry
 		if _, err := e.Do(t.Context(), do); err != nil {
 			t.Fatal(err)
 		}
 	}
-	kept := filepath.Join(v.mount, "migrator-reverted-J8KqWcQdTfqY0o1Xk3NP-5.kept")
-	for dir, want := range map[string][]string{v.mount: {"lost+found", filepath.Base(kept)}, kept: {"__cluster_metadata-0", "meta.properties"}} {
+	archived := filepath.Join(v.mount, "migrator-reverted-J8KqWcQdTfqY0o1Xk3NP-5.kept")
+	for dir, want := range map[string][]string{v.mount: {"lost+found", filepath.Base(archived)}, archived: {"__cluster_metadata-0", "meta.properties"}} {
 		entries, err := os.ReadDir(dir)
 		if err != nil {
 			t.Fatal(err)
@@ -77,9 +76,9 @@ func TestTheContentOfAVolumeIsMovedWithinIt(t *testing.T) {
 	}
 }
 
-// What would fail once no controller is left fails before the first one stops.
-func TestAControllerWhoseFolderCannotBeMovedIsNotStopped(t *testing.T) {
-	e, v, do := onVolume(t)
+// The failure must occur before the first controller stops, not when the cluster has none left.
+func TestStop_RequiresArchivableDirectory(t *testing.T) {
+	e, v, do := newVolumeFixture(t)
 	n := e.m.Nodes[0]
 	if err := checkArchivable(t.Context(), v, n, do.Step); err != nil {
 		t.Errorf("a volume that can be written: %v", err)
@@ -87,11 +86,11 @@ func TestAControllerWhoseFolderCannotBeMovedIsNotStopped(t *testing.T) {
 	if entries, err := os.ReadDir(v.mount); err != nil || len(entries) != 3 {
 		t.Errorf("trying left %v, %v", entries, err)
 	}
-	v.full = true
+	v.readOnly = true
 	if err := checkArchivable(t.Context(), v, n, do.Step); err == nil || !strings.Contains(err.Error(), "was not stopped") {
 		t.Errorf("a volume that cannot: %v", err)
 	}
-	h := &host{runs: true, breaks: map[string][]error{"mkdir": {remoteRefuses, remoteRefuses}}}
+	h := &host{runs: true, breaks: map[string][]error{"mkdir": {errBecomeDenied, errBecomeDenied}}}
 	stop := task(plan.Stop, "stop")
 	stop.Step = plan.Step{Kind: plan.StopControllers, Actions: []plan.Action{{Kind: plan.Archive, Node: &n.ID, Path: "/d", Argv: []string{"mv", "/d", "/d.aside"}}}}
 	if _, err := h.on().stop(t.Context(), stop); err == nil || slices.Contains(h.heard, "stop") {
@@ -99,11 +98,11 @@ func TestAControllerWhoseFolderCannotBeMovedIsNotStopped(t *testing.T) {
 	}
 }
 
-var remoteRefuses = &remote.NotStartedError{Err: &remote.BecomeError{Err: os.ErrPermission}}
+var errBecomeDenied = &remote.NotStartedError{Err: &remote.BecomeError{Err: os.ErrPermission}}
 
-// A last line that comes late, or over a way that breaks, made the time without any
-// controller longer, and nobody asked for it.
-func TestNoLastLineIsWaitedForOfAControllerThatStopsForGood(t *testing.T) {
+// Waiting for the shutdown log message would prolong the time without a controller if the message
+// is late or the connection breaks.
+func TestStop_PermanentStopDoesNotWaitForShutdownMessage(t *testing.T) {
 	s := server(t)
 	h := &host{runs: true}
 	e := h.on()

@@ -10,9 +10,9 @@ import (
 	"migrator/internal/remote"
 )
 
-// A broker in a container was looked for under the names that its folders have inside,
-// and one with a metadata.log.dir never had a mark in every folder.
-func TestTheMarkOfACleanStopIsLookedForOnTheMachine(t *testing.T) {
+// The marker is found under the host paths of a containerized broker, and it is not expected in a
+// separate metadata.log.dir.
+func TestCleanShutdownMarker_IsFoundUnderHostPaths(t *testing.T) {
 	dir := t.TempDir()
 	a, b, metadata := filepath.Join(dir, "a"), filepath.Join(dir, "b"), filepath.Join(dir, "metadata")
 	for _, d := range []string{a, b, metadata} {
@@ -20,15 +20,15 @@ func TestTheMarkOfACleanStopIsLookedForOnTheMachine(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	mark := func(d string) {
+	writeMarker := func(d string) {
 		if err := os.WriteFile(filepath.Join(d, ".kafka_cleanshutdown"), nil, 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	mark(a)
+	writeMarker(a)
 	for _, clean := range []bool{false, true} {
 		if clean {
-			mark(b)
+			writeMarker(b)
 		}
 		for _, tt := range []struct {
 			file    string

@@ -52,7 +52,7 @@ func TestControllerLog_IsReadFromItsArchive(t *testing.T) {
 		"renamed":                 func(a plan.Action) string { return a.Argv[len(a.Argv)-1] },
 		"moved within its volume": plan.Action.Inside,
 	} {
-		e, v, task := onVolume(t)
+		e, v, task := newVolumeFixture(t)
 		e.nodes[7] = remote.NewLocal()
 		final.Write(t, place(task.Action), 7, 1)
 		kraftlogtest.Log{}.Elect(1).Write(t, v.mount, 7, 1) // formatted again by its container

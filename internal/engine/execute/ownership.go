@@ -13,102 +13,102 @@ import (
 	"migrator/internal/remote"
 )
 
-// What is written and formatted for a controller belongs to whoever did it, which
-// behind sudo is root, and a controller that runs as its own user dies of it. So
-// that user is known before the first write, and gets its file and folders after
-// format and again before the start: whatever was cut off in between is mended.
+// Files that are written or formatted under sudo belong to root, and a controller that runs as
+// another user fails to open them. The controller's user is therefore resolved before the first
+// write. Ownership is set after formatting and again before the start, which repairs an interrupted
+// chown.
 
-// fileOwner is who gets a node's file and folders; none where nobody needs to.
+// fileOwner is the user that must own a node's properties file and log directories.
 type fileOwner struct {
 	account
-	me string // the uid of who writes
+	writerUID string // the uid that migrator writes as
 }
 
 func (e *Executor) ownerFor(ctx context.Context, t Task, n config.Node, node remote.Node) (fileOwner, bool, error) {
 	if t.Step.Kind != plan.Provision {
-		return fileOwner{}, false, nil // what lies there has served before
+		return fileOwner{}, false, nil // the node has already run with its existing files
 	}
 	a, err := e.accountFor(ctx, t, n, node)
-	if err != nil || a.free() {
+	if err != nil || a.isRootOrUnknown() {
 		return fileOwner{}, false, err
 	}
-	me, ok, err := answer(ctx, n, node, []string{"id", "-u"})
-	h := fileOwner{account: a, me: strings.TrimSpace(me)}
-	return h, ok && h.me != a.uid, err
+	writerUID, ok, err := runQuery(ctx, n, node, []string{"id", "-u"})
+	h := fileOwner{account: a, writerUID: strings.TrimSpace(writerUID)}
+	return h, ok && h.writerUID != a.uid, err
 }
 
-// accountFor asks once a step, whose first action is the write, and again at a
-// retry: a person may have changed what was wrong.
+// accountFor caches the node's user for one step, whose first action is the write. A retry resolves
+// the user again, because an operator may have corrected it.
 func (e *Executor) accountFor(ctx context.Context, t Task, n config.Node, node remote.Node) (account, error) {
-	if known, ok := e.accounts.Load(n.ID); ok && t.Action.Kind != plan.Write && t.Try <= 1 {
-		return known.(account), nil
+	if cached, ok := e.accounts.Load(n.ID); ok && t.Action.Kind != plan.Write && t.Try <= 1 {
+		return cached.(account), nil
 	}
-	a, err := runsAs(ctx, n, node)
+	a, err := resolveAccount(ctx, n, node)
 	if err == nil {
 		e.accounts.Store(n.ID, a)
 	}
 	return a, err
 }
 
-// checkOwnership refuses a first write that the node could not read and that may not
-// be given to it.
+// checkOwnership rejects the first write if the node could not read the file and migrator cannot
+// change its owner.
 func (e *Executor) checkOwnership(ctx context.Context, t Task, n config.Node, node remote.Node) error {
 	h, needed, err := e.ownerFor(ctx, t, n, node)
-	if err != nil || !needed || h.me == "0" {
+	if err != nil || !needed || h.writerUID == "0" {
 		return err
 	}
-	fits := false
+	readable := false
 	if t.Action.Before != "" {
-		file, err := owners(ctx, n, node, n.Properties)
+		file, err := statOwners(ctx, n, node, n.Properties)
 		if err != nil {
 			return err
 		}
-		fits = len(file) > 0 && h.reads(file[0])
-	} else if fits, err = h.shares(ctx, n, node); err != nil {
+		readable = len(file) > 0 && h.canRead(file[0])
+	} else if readable, err = h.sharesGroup(ctx, n, node); err != nil {
 		return err
 	}
-	if fits {
+	if readable {
 		return nil
 	}
-	return fmt.Errorf("%s runs as user %s, but migrator connects as user %s, which cannot change file ownership. Nothing was written. Connect as root (`become: [sudo, -n]`) or as the node's user, then run `migrator retry`", label(n), h.uid, h.me)
+	return fmt.Errorf("%s runs as user %s, but migrator connects as user %s, which cannot change file ownership. Nothing was written. Connect as root (`become: [sudo, -n]`) or as the node's user, then run `migrator retry`", label(n), h.uid, h.writerUID)
 }
 
-// shares: a new file gets a group that is one of the node's user.
-func (h fileOwner) shares(ctx context.Context, n config.Node, node remote.Node) (bool, error) {
-	folder, err := owners(ctx, n, node, path.Dir(n.Properties))
+// sharesGroup reports whether a new file would belong to one of the groups of the node's user.
+func (h fileOwner) sharesGroup(ctx context.Context, n config.Node, node remote.Node) (bool, error) {
+	dir, err := statOwners(ctx, n, node, path.Dir(n.Properties))
 	if err != nil {
 		return false, err
 	}
-	if len(folder) > 0 && folder[0].mode&0o2000 != 0 {
-		return slices.Contains(h.groups, folder[0].gid), nil
+	if len(dir) > 0 && dir[0].mode&0o2000 != 0 {
+		return slices.Contains(h.groups, dir[0].gid), nil
 	}
-	mine, _, err := answer(ctx, n, node, []string{"id", "-g"})
-	return slices.Contains(h.groups, strings.TrimSpace(mine)), err
+	writerGID, _, err := runQuery(ctx, n, node, []string{"id", "-g"})
+	return slices.Contains(h.groups, strings.TrimSpace(writerGID)), err
 }
 
-// setOwnership gives a controller's file and folders to the user that it runs as.
+// setOwnership makes a controller's user the owner of its properties file and log directories.
 func (e *Executor) setOwnership(ctx context.Context, t Task, n config.Node, node remote.Node) error {
 	h, needed, err := e.ownerFor(ctx, t, n, node)
 	if err != nil || !needed {
 		return err
 	}
 	to := h.uid + ":" + h.gid
-	file, err := owners(ctx, n, node, n.Properties)
-	if err == nil && len(file) > 0 && !h.reads(file[0]) {
+	file, err := statOwners(ctx, n, node, n.Properties)
+	if err == nil && len(file) > 0 && !h.canRead(file[0]) {
 		err = chownPath(ctx, n, node, "chown", to, n.Properties)
 	}
 	for _, dir := range n.LogDirs {
 		if err != nil {
 			return err
 		}
-		dir = strings.TrimSuffix(dir, "/") + "/." // what a link leads to, and no link in it
-		has := false
-		if h.me != "0" { // its own format command may have run as that user
-			var seen []owned
-			seen, err = owners(ctx, n, node, dir, dir+"/meta.properties")
-			has = !slices.ContainsFunc(seen, func(o owned) bool { return o.uid != h.uid })
+		dir = strings.TrimSuffix(dir, "/") + "/." // follow dir if it is a symlink, but no symlinks inside it
+		alreadyOwned := false
+		if h.writerUID != "0" { // a custom format command may have run as the node's user
+			var perms []filePerm
+			perms, err = statOwners(ctx, n, node, dir, dir+"/meta.properties")
+			alreadyOwned = !slices.ContainsFunc(perms, func(o filePerm) bool { return o.uid != h.uid })
 		}
-		if err == nil && !has {
+		if err == nil && !alreadyOwned {
 			err = chownPath(ctx, n, node, "chown", "-h", "-R", to, dir)
 		}
 	}
@@ -123,19 +123,19 @@ func chownPath(ctx context.Context, n config.Node, node remote.Node, argv ...str
 	return nil
 }
 
-// owned is whose a path is, and who else may read it.
-type owned struct {
+// filePerm is the owner, group and mode of a path.
+type filePerm struct {
 	uid, gid string
 	mode     uint64
 }
 
-// owners looks at paths after following links; one that is not there is left out.
-func owners(ctx context.Context, n config.Node, node remote.Node, paths ...string) ([]owned, error) {
-	text, _, err := answer(ctx, n, node, append([]string{"stat", "-L", "-c", "%u %g %a"}, paths...))
+// statOwners returns the owner and mode of each path. It follows symlinks and omits missing paths.
+func statOwners(ctx context.Context, n config.Node, node remote.Node, paths ...string) ([]filePerm, error) {
+	text, _, err := runQuery(ctx, n, node, append([]string{"stat", "-L", "-c", "%u %g %a"}, paths...))
 	if err != nil {
 		return nil, err
 	}
-	var out []owned
+	var out []filePerm
 	for line := range strings.Lines(text) {
 		f := strings.Fields(line)
 		if len(f) != 3 {
@@ -145,12 +145,12 @@ func owners(ctx context.Context, n config.Node, node remote.Node, paths ...strin
 		if err != nil {
 			continue
 		}
-		out = append(out, owned{f[0], f[1], mode})
+		out = append(out, filePerm{f[0], f[1], mode})
 	}
 	return out, nil
 }
 
-func (h fileOwner) reads(o owned) bool {
+func (h fileOwner) canRead(o filePerm) bool {
 	switch {
 	case o.uid == h.uid:
 		return o.mode&0o400 != 0

@@ -25,31 +25,32 @@ import (
 	"migrator/internal/remote/connect"
 )
 
-// stopGrace is how long a controller may take to stop before `kill` is used. Without a leader
-// it needs 6 seconds, and one that is a broker too waits five minutes for nobody.
+// stopGrace is how long a controller may take to stop before `kill` is used. Without a leader, a
+// controller needs 6 seconds, and a combined broker and controller waits for five minutes.
 const stopGrace = 20 * time.Second
 
-// Quorum performs the steps of one recovery or return. Each looks first, and may be done twice.
+// Quorum executes the steps of one recovery or rejoin. Each step checks the current state first and
+// is idempotent.
 type Quorum struct {
 	Cluster config.Migration
 	Plan    recovery.Plan
-	// Label tells the copies of this run from those of others.
+	// Label distinguishes the backups of this run from those of other runs.
 	Label string
 	Blob  func(sum string) ([]byte, error)
-	// Waits hears for what a step waits, when that takes long.
+	// Waits is called periodically with the reason for a long wait.
 	Waits func(why string)
 	// Emergency skips gates.command and ignores failing hooks.
 	Emergency bool
 
-	// Index is the position in Plan.Steps of the step that Do is given.
+	// Index is the position in Plan.Steps of the step that is passed to Do.
 	Index int
 
-	offSeen  bool                                      // the lost nodes' ports were probed before the first step; permits probe them again
-	passed   map[string]time.Time                      // when each costly check last passed in this step
-	observer func(config.Migration) quorum.Observation // replaces the network in tests
+	lostNodesChecked bool                                      // the lost nodes' ports were probed before the first step; permits probe them again
+	passed           map[string]time.Time                      // when each costly check last passed in this step
+	observer         func(config.Migration) quorum.Observation // replaces the network in tests
 }
 
-// member is a node of the plan, with the way to it.
+// member is a node of the plan and the connection to its host.
 type member struct {
 	config.Node
 	place recovery.Place
@@ -58,8 +59,8 @@ type member struct {
 
 func (m member) dir() string { return m.place.Dirs[0] }
 
-func (m member) run(ctx context.Context, what string, argv ...string) error {
-	return command(ctx, m.disk, m.Node, what, argv)
+func (m member) run(ctx context.Context, operation string, argv ...string) error {
+	return command(ctx, m.disk, m.Node, operation, argv)
 }
 
 func (q *Quorum) member(id int32) (member, error) {
@@ -72,7 +73,7 @@ func (q *Quorum) member(id int32) (member, error) {
 	return member{n, place, disk}, err
 }
 
-// Do performs a step, and tells what a person should know of it.
+// Do executes a step and returns details for the operator.
 func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err error) {
 	limit := q.Cluster.Gates.StepTimeout
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("timed out after %s (gates.step_timeout)", limit))
@@ -81,14 +82,15 @@ func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err
 	if step.Kind == recovery.Freeze || step.Kind == recovery.Thaw {
 		return q.runPlanHook(ctx, step.Kind)
 	}
-	// An unfinished plan may be taken up days later, when the quorum has long healed. A broker that is down cannot wait for that question.
-	if !q.offSeen && step.Kind != recovery.Restart {
+	// A plan may be resumed days later, after the lost nodes have come back. Restart steps skip
+	// this check, because it must not keep a stopped broker down.
+	if !q.lostNodesChecked && step.Kind != recovery.Restart {
 		if err := q.checkLostNodesDown(ctx); err != nil {
 			return "", err
 		}
-		q.offSeen = true
+		q.lostNodesChecked = true
 	}
-	if step.Kind == recovery.Remove { // the only one about a node that may be nowhere
+	if step.Kind == recovery.Remove { // the only step whose node may no longer exist
 		return "", q.removeVoter(ctx, step)
 	}
 	m, err := q.member(step.Node)
@@ -141,13 +143,13 @@ func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err
 	return "", fmt.Errorf("step %q was planned by a later release of migrator: continue with that release", step.Kind)
 }
 
-// stopForStep stops the node of a step that must not run under a process, even if an
-// earlier step has stopped it: an operator or a reboot may have started it since.
+// stopForStep stops the node if the step requires it to be down. It does so even if an earlier step
+// has stopped the node, because an operator or a reboot may have started it since.
 func (q *Quorum) stopForStep(ctx context.Context, m member, step recovery.Step) error {
 	switch step.Kind {
 	case recovery.Configure:
 		// The file is written while the node is stopped, so a node that has it also runs with it.
-		if done, err := m.written(ctx, step); err != nil || done {
+		if done, err := m.hasPlannedFile(ctx, step); err != nil || done {
 			return err
 		}
 	case recovery.Stop, recovery.Backup, recovery.SetAside, recovery.Copy, recovery.Force:
@@ -157,7 +159,8 @@ func (q *Quorum) stopForStep(ctx context.Context, m member, step recovery.Step) 
 	return q.stop(ctx, m, q.controllerChecks(m, step.Kind))
 }
 
-// checkLostNodesDown looks at the lost nodes' ports again: hours may lie between a person's word and a step.
+// checkLostNodesDown probes the ports of the lost nodes again, because hours may pass between the
+// operator's confirmation and a step.
 func (q *Quorum) checkLostNodesDown(ctx context.Context) error {
 	var group errgroup.Group
 	for _, address := range q.Plan.Off {
@@ -188,7 +191,7 @@ func (q *Quorum) start(ctx context.Context, m member) error {
 	return err
 }
 
-// checkRunning ends a wait for a node whose process is gone.
+// checkRunning returns a refusal, which ends a retry loop, if the node's process has exited.
 func (m member) checkRunning(ctx context.Context) error {
 	if running, err := isRunning(ctx, m.Node, m.disk); err != nil || running {
 		return err
@@ -196,34 +199,36 @@ func (m member) checkRunning(ctx context.Context) error {
 	return recovery.Refuse("%s exited after it was started: check its server log on %s %s", m.Name(), m.Host, strings.Join(m.Logs.Files, " "))
 }
 
-// retryUntil tries until it works or is refused, and says now and then why not.
+// retryUntil calls try until it succeeds or returns a refusal. It reports the last error
+// periodically.
 func (q *Quorum) retryUntil(ctx context.Context, try func() error) error {
-	const tellEvery = 20 * time.Second
-	var why error
-	for told := time.Now(); ; {
+	const reportInterval = 20 * time.Second
+	var lastErr error
+	for lastReport := time.Now(); ; {
 		err := try()
 		if _, refused := errors.AsType[*recovery.Refusal](err); err == nil || refused {
 			return err
 		}
-		if why == nil || ctx.Err() == nil {
-			why = err
+		if lastErr == nil || ctx.Err() == nil {
+			lastErr = err
 		}
-		if time.Since(told) >= tellEvery {
-			told = time.Now()
-			q.Waits(why.Error())
+		if time.Since(lastReport) >= reportInterval {
+			lastReport = time.Now()
+			q.Waits(lastErr.Error())
 		}
 		if sleep.For(ctx, writeEvery) != nil {
-			return fmt.Errorf("%w: %w", context.Cause(ctx), why)
+			return fmt.Errorf("%w: %w", context.Cause(ctx), lastErr)
 		}
 	}
 }
 
-// findLeader is a look at the plan's own controllers that found a leader who commits.
+// findLeader polls the controllers of the plan. It fails unless a leader is committing metadata
+// records.
 func (q *Quorum) findLeader(ctx context.Context) (quorum.Observation, quorum.Controller, error) {
-	ours := q.Cluster
-	ours.Kafka.Bootstrap = nil // only a leader's own word counts here, so no witness is waited for
-	ours.Nodes = slices.DeleteFunc(slices.Clone(ours.Nodes), func(n config.Node) bool { return q.Plan.Places[n.ID].Bound == "" })
-	o, err := q.observe(ctx, ours)
+	planCluster := q.Cluster
+	planCluster.Kafka.Bootstrap = nil // only the leader's own response counts, so do not wait for brokers
+	planCluster.Nodes = slices.DeleteFunc(slices.Clone(planCluster.Nodes), func(n config.Node) bool { return q.Plan.Places[n.ID].Bound == "" })
+	o, err := q.observe(ctx, planCluster)
 	if err != nil || !o.Moves {
 		var states []string
 		for _, c := range o.Controllers {
@@ -234,7 +239,8 @@ func (q *Quorum) findLeader(ctx context.Context) (quorum.Observation, quorum.Con
 	return o, o.Leaders()[0], nil
 }
 
-// awaitVoters starts those that do not run, as after a repair, and waits until all have caught up.
+// awaitVoters starts the voters that are down, for example after a repair, and waits until all have
+// caught up.
 func (q *Quorum) awaitVoters(ctx context.Context, ids []int32) error {
 	var members []member
 	for _, id := range ids {
@@ -259,8 +265,8 @@ func (q *Quorum) awaitVoters(ctx context.Context, ids []int32) error {
 		}
 		replicas := slices.Concat(leader.Answer.Voters, leader.Answer.Observers)
 		for _, c := range o.Controllers {
-			level := slices.ContainsFunc(replicas, func(r facts.Replica) bool { return r.ID == c.ID && r.LogEndOffset >= o.Before.HighWatermark })
-			if slices.Contains(ids, c.ID) && (!level || c.Reach != quorum.Answers) {
+			caughtUp := slices.ContainsFunc(replicas, func(r facts.Replica) bool { return r.ID == c.ID && r.LogEndOffset >= o.Before.HighWatermark })
+			if slices.Contains(ids, c.ID) && (!caughtUp || c.Reach != quorum.Answers) {
 				return fmt.Errorf("controller %d has not caught up (%s)", c.ID, c.State())
 			}
 		}
@@ -293,7 +299,8 @@ func (q *Quorum) addVoter(ctx context.Context, m member) error {
 	})
 }
 
-// removeVoter removes a voter that is still failed, from a quorum that commits without it.
+// removeVoter removes a voter after verifying that it has not recovered and that the quorum commits
+// without it.
 func (q *Quorum) removeVoter(ctx context.Context, step recovery.Step) error {
 	directory, err := kraftlog.ParseDirectoryID(step.Directory)
 	if err != nil {
@@ -309,7 +316,7 @@ func (q *Quorum) removeVoter(ctx context.Context, step recovery.Step) error {
 	})
 }
 
-// leaderLog is the log of whoever leads.
+// leaderLog reads the metadata log of the current leader.
 func (q *Quorum) leaderLog(ctx context.Context) (log *kraftlog.Stored, err error) {
 	err = q.retryUntil(ctx, func() error {
 		_, leader, err := q.findLeader(ctx)

@@ -31,7 +31,7 @@ func (q *Quorum) restore(ctx context.Context, m member, backup string) (string, 
 	if err := m.move(ctx, path.Join(m.dir(), quorumread.Meta), path.Join(m.dir(), quorumread.HeldMeta)); err != nil {
 		return "", err
 	}
-	aside, err := q.shelf(ctx, m, "aborted")
+	aside, err := q.createBackupDir(ctx, m, "aborted")
 	if err != nil {
 		return "", err
 	}
@@ -48,7 +48,7 @@ func (q *Quorum) stageBackup(ctx context.Context, m member, backup string) (stri
 	if err != nil {
 		return "", err
 	}
-	dir, err := q.shelf(ctx, m, "restore")
+	dir, err := q.createBackupDir(ctx, m, "restore")
 	if err != nil {
 		return "", err
 	}
@@ -85,7 +85,7 @@ func (q *Quorum) checkUncommitted(ctx context.Context, seed member) error {
 
 // restoreFile puts back a properties file from the copy that was kept next to it.
 func (q *Quorum) restoreFile(ctx context.Context, m member, step recovery.Step) error {
-	if done, err := m.written(ctx, step); err != nil || done {
+	if done, err := m.hasPlannedFile(ctx, step); err != nil || done {
 		return err
 	}
 	kept := remote.BackupPath(m.Properties, step.After)

@@ -18,9 +18,10 @@ import (
 	"migrator/internal/remote/deliver"
 )
 
-// restart gives a broker its new list. Its file is written while it is stopped, so one that has the file needs no second stop.
+// restart restarts a broker with the new controller list. The file is written while the broker is
+// stopped, so a broker that already has the file is not stopped again.
 func (q *Quorum) restart(ctx context.Context, m member, step recovery.Step) (string, error) {
-	written, err := m.written(ctx, step)
+	written, err := m.hasPlannedFile(ctx, step)
 	if err != nil {
 		return "", err
 	}
@@ -44,7 +45,7 @@ func (q *Quorum) restartWithFile(ctx context.Context, m member, step recovery.St
 			return err
 		}
 		if err := q.replaceFile(ctx, m, step); err != nil {
-			return errors.Join(err, q.start(ctx, m)) // better with the old list than down
+			return errors.Join(err, q.start(ctx, m)) // running with the old list is better than staying down
 		}
 	}
 	if err := q.start(ctx, m); err != nil {
@@ -54,7 +55,7 @@ func (q *Quorum) restartWithFile(ctx context.Context, m member, step recovery.St
 		if err := m.checkRunning(ctx); err != nil {
 			return err
 		}
-		metadata, alive, err := peersOf(ctx, brokers, m.ID)
+		metadata, alive, err := probePeers(ctx, brokers, m.ID)
 		if err != nil || !alive[m.ID] {
 			return cmp.Or(err, fmt.Errorf("%s is not serving requests yet", m.Name()))
 		}
@@ -98,12 +99,12 @@ func ifRunning(m member, c check) check {
 	}
 }
 
-// checkSafeToStop passes if the partitions of a broker can spare it.
+// checkSafeToStop verifies that the partitions of a broker stay available without it.
 func checkSafeToStop(ctx context.Context, brokers *kafkaread.Brokers, m member) error {
 	if running, err := isRunning(ctx, m.Node, m.disk); err != nil || !running {
 		return err
 	}
-	metadata, alive, err := peersOf(ctx, brokers, m.ID)
+	metadata, alive, err := probePeers(ctx, brokers, m.ID)
 	if err != nil {
 		return err
 	}
@@ -118,7 +119,8 @@ func checkSafeToStop(ctx context.Context, brokers *kafkaread.Brokers, m member) 
 	return recovery.CheckSafeToStop(m.ID, metadata.Partitions, minISR, alive)
 }
 
-// checkTopicsVisible: brokers leave out what we may not describe, and the rest looks healthy.
+// checkTopicsVisible verifies that migrator may describe all topics. Brokers omit unauthorized
+// topics, so an unhealthy cluster could appear healthy.
 func (q *Quorum) checkTopicsVisible(brokers *kafkaread.Brokers) check {
 	return q.recently("topics", func(ctx context.Context) error { return q.findHiddenTopics(ctx, brokers) })
 }
@@ -139,8 +141,9 @@ func (q *Quorum) findHiddenTopics(ctx context.Context, brokers *kafkaread.Broker
 	return err
 }
 
-// peersOf is the partitions of a broker, and which of their brokers answer.
-func peersOf(ctx context.Context, brokers *kafkaread.Brokers, id int32) (facts.Metadata, map[int32]bool, error) {
+// probePeers returns the partitions of a broker, and whether the broker and the other ISR members
+// are reachable.
+func probePeers(ctx context.Context, brokers *kafkaread.Brokers, id int32) (facts.Metadata, map[int32]bool, error) {
 	metadata, err := brokers.Metadata(ctx)
 	metadata.Partitions = slices.DeleteFunc(metadata.Partitions, func(p facts.Partition) bool { return !slices.Contains(p.Replicas, id) })
 	peers, alive := map[int32]bool{id: true}, map[int32]bool{}

@@ -124,7 +124,7 @@ func TestQuorumStop_ChecksTheCurrentQuorum(t *testing.T) {
 		"recover, the seed relists":     {plan: forced, index: 3, now: quorumOf(1, 1, 1)},
 		"recover, a lost node is back": {plan: forced, now: quorumOf(3, 0, 1), err: "address of a lost controller", runs: true, edit: func(t *testing.T, q *Quorum) {
 			address, _ := closingListener(t)
-			q.Plan.Off, q.offSeen = []string{address}, true
+			q.Plan.Off, q.lostNodesChecked = []string{address}, true
 		}},
 		"abort, no leader":            {plan: abort, now: quorumOf(1, 0, 1)},
 		"abort, the seed leads":       {plan: abort, now: quorumOf(1, 1, 1), err: "Nothing was restored", runs: true},
@@ -186,7 +186,7 @@ func TestQuorumSetAside_KeepsTheLogAfterAnotherFailure(t *testing.T) {
 func TestQuorumForce_WaitsWhileBrokersReceiveMetadata(t *testing.T) {
 	t.Parallel()
 	log := kraftlogtest.Log{}.Elect(1).Topic("orders")
-	q := stoppedSurvivors(t, log, log)
+	q := newRecoveryFixture(t, log, log)
 	q.Cluster.Gates.StepTimeout = 2 * time.Second
 	q.observer = func(config.Migration) quorum.Observation { return quorum.Observation{Witnesses: []int32{9}} }
 	q.Index = slices.IndexFunc(q.Plan.Steps, func(s recovery.Step) bool { return s.Kind == recovery.Force })

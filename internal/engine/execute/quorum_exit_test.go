@@ -11,7 +11,7 @@ import (
 
 func TestCheckRunning_RefusesAControllerThatExited(t *testing.T) {
 	log := kraftlogtest.Log{}.Elect(1)
-	m, err := stoppedSurvivors(t, log, log).member(1)
+	m, err := newRecoveryFixture(t, log, log).member(1)
 	if err != nil {
 		t.Fatal(err)
 	}

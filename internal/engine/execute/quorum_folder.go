@@ -20,7 +20,7 @@ import (
 	"migrator/internal/remote"
 )
 
-// readLogDir reads a folder that must hold a log.
+// readLogDir reads a directory that must contain a metadata log.
 func (m member) readLogDir(ctx context.Context, dir string) (quorum.Folder, error) {
 	f, err := quorumread.Folder(ctx, m.disk, dir)
 	if err == nil && !f.HasLog() {
@@ -29,8 +29,9 @@ func (m member) readLogDir(ctx context.Context, dir string) (quorum.Folder, erro
 	return f, err
 }
 
-// unchanged reads a node's log, which must be the one that the plan was made from.
-func (q *Quorum) unchanged(ctx context.Context, id int32, want kraftlog.Position) (quorum.Folder, error) {
+// readUnchangedLog reads a node's metadata log and fails if it has changed since the plan was
+// built.
+func (q *Quorum) readUnchangedLog(ctx context.Context, id int32, want kraftlog.Position) (quorum.Folder, error) {
 	m, err := q.member(id)
 	if err != nil {
 		return quorum.Folder{}, err
@@ -42,14 +43,14 @@ func (q *Quorum) unchanged(ctx context.Context, id int32, want kraftlog.Position
 	return f, err
 }
 
-func (m member) has(ctx context.Context, file string) (bool, error) {
+func (m member) exists(ctx context.Context, file string) (bool, error) {
 	info, err := m.disk.Stat(ctx, file)
 	return info.Exists, err
 }
 
-// move renames what is there; what is not has been moved already.
+// move renames a path. A missing source counts as already moved.
 func (m member) move(ctx context.Context, from, to string) error {
-	if there, err := m.has(ctx, from); err != nil || !there {
+	if found, err := m.exists(ctx, from); err != nil || !found {
 		return err
 	}
 	if err := m.run(ctx, "move a file of", "mv", "-f", "--", from, to); err != nil {
@@ -58,7 +59,8 @@ func (m member) move(ctx context.Context, from, to string) error {
 	return m.flush(ctx, from, to)
 }
 
-// flush writes back the file systems of these paths: the journal must not be ahead of a disk.
+// flush syncs the file systems of the paths, so that the journal never records a change that is not
+// durable.
 func (m member) flush(ctx context.Context, paths ...string) error {
 	argv := []string{"sync", "-f"}
 	for _, p := range paths {
@@ -67,24 +69,25 @@ func (m member) flush(ctx context.Context, paths ...string) error {
 	if m.run(ctx, "sync", argv...) == nil {
 		return nil
 	}
-	return m.run(ctx, "flush the disks of", "sync") // older tools know no -f
+	return m.run(ctx, "flush the disks of", "sync") // older versions of sync do not support -f
 }
 
-// shelf makes a new folder for a copy, so that no try ever writes over an earlier one.
-func (q *Quorum) shelf(ctx context.Context, m member, what string) (string, error) {
+// createBackupDir creates a uniquely named directory, so that a retry never overwrites an earlier
+// backup.
+func (q *Quorum) createBackupDir(ctx context.Context, m member, kind string) (string, error) {
 	for try := 1; ; try++ {
-		dir := path.Join(m.place.Keep, fmt.Sprintf("%s-%s-%d", q.Label, what, try))
-		if taken, err := m.has(ctx, dir); err != nil {
+		dir := path.Join(m.place.Keep, fmt.Sprintf("%s-%s-%d", q.Label, kind, try))
+		if taken, err := m.exists(ctx, dir); err != nil {
 			return "", err
 		} else if !taken {
-			return dir, m.run(ctx, "create a directory on", "mkdir", "-p", "-m", "700", "--", dir) // a log holds secrets
+			return dir, m.run(ctx, "create a directory on", "mkdir", "-p", "-m", "700", "--", dir) // a metadata log contains secrets
 		}
 	}
 }
 
-// backUp copies the metadata log with what belongs to it, and reads the copy back.
+// backUp copies the metadata log and its related files, and then verifies the copy.
 func (q *Quorum) backUp(ctx context.Context, m member) (string, error) {
-	own, err := m.readLogDir(ctx, m.dir())
+	original, err := m.readLogDir(ctx, m.dir())
 	if err != nil {
 		return "", err
 	}
@@ -92,7 +95,7 @@ func (q *Quorum) backUp(ctx context.Context, m member) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	to, err := q.shelf(ctx, m, "backup")
+	to, err := q.createBackupDir(ctx, m, "backup")
 	if err != nil {
 		return "", err
 	}
@@ -109,37 +112,38 @@ func (q *Quorum) backUp(ctx context.Context, m member) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if relation, _ := copied.Log.CompareLogs(own.Log); relation != kraftlog.Equal {
-		return "", fmt.Errorf("the copy in %s has %s, but the original metadata log has %s: check the disk", to, copied.Position(), own.Position())
+	if relation, _ := copied.Log.CompareLogs(original.Log); relation != kraftlog.Equal {
+		return "", fmt.Errorf("the copy in %s has %s, but the original metadata log has %s: check the disk", to, copied.Position(), original.Position())
 	}
 	return to, m.flush(ctx, to)
 }
 
-// setAside takes meta.properties away first: Kafka does not start without it, so the node is never empty and able to vote.
+// setAside moves a node's metadata log to a backup directory. It moves meta.properties first: Kafka
+// does not start without that file, so the node can never vote with an empty log.
 func (q *Quorum) setAside(ctx context.Context, m member) (string, error) {
-	// A stopped voter that keeps its log may be what the quorum needs after another failure.
+	// After another failure, the quorum may need this stopped voter and its metadata log.
 	checks := q.controllerChecks(m, recovery.SetAside)(false)
 	if err := q.moveIfPermitted(ctx, m, checks, path.Join(m.dir(), quorumread.Meta), path.Join(m.dir(), quorumread.HeldMeta)); err != nil {
 		return "", err
 	}
 	log := path.Join(m.dir(), kraftlog.Folder)
-	if there, err := m.has(ctx, log); err != nil || !there {
+	if found, err := m.exists(ctx, log); err != nil || !found {
 		return "", err
 	}
-	held, err := q.onlyIn(ctx, m)
+	divergent, err := q.listDivergentChanges(ctx, m)
 	if err != nil {
 		return "", err
 	}
-	to, err := q.shelf(ctx, m, "old")
+	to, err := q.createBackupDir(ctx, m, "old")
 	if err != nil {
 		return "", err
 	}
-	return strings.Join(append([]string{to}, held...), "\n"), q.moveIfPermitted(ctx, m, checks, log, path.Join(to, kraftlog.Folder))
+	return strings.Join(append([]string{to}, divergent...), "\n"), q.moveIfPermitted(ctx, m, checks, log, path.Join(to, kraftlog.Folder))
 }
 
 // moveIfPermitted is move for a file that a controller needs in order to vote.
 func (q *Quorum) moveIfPermitted(ctx context.Context, m member, checks []check, from, to string) error {
-	if there, err := m.has(ctx, from); err != nil || !there {
+	if found, err := m.exists(ctx, from); err != nil || !found {
 		return err
 	}
 	return q.disrupt(ctx, checks, func() error {
@@ -158,8 +162,9 @@ func (m member) checkStopped(ctx context.Context) error {
 	return recovery.Refuse("%s was started during this step, so its metadata log was not changed: repeat the command", m.Name())
 }
 
-// onlyIn lists once more what only a returning node holds: it may have run since the plan was shown.
-func (q *Quorum) onlyIn(ctx context.Context, m member) ([]string, error) {
+// listDivergentChanges lists the changes that only a rejoining node has. It reads them again,
+// because the node may have run since the plan was shown.
+func (q *Quorum) listDivergentChanges(ctx context.Context, m member) ([]string, error) {
 	if q.Plan.Verb == recovery.VerbRecover {
 		return nil, nil
 	}
@@ -171,11 +176,12 @@ func (q *Quorum) onlyIn(ctx context.Context, m member) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	held := recovery.OnlyIn(m.ID, old.Log, history)
-	return append([]string{held.Note}, held.Changes...), nil
+	divergent := recovery.OnlyIn(m.ID, old.Log, history)
+	return append([]string{divergent.Note}, divergent.Changes...), nil
 }
 
-// makeDir makes a missing folder for the user that the node runs as, or else for the owner of the one above.
+// makeDir creates a missing directory, owned by the node's user or else by the owner of the parent
+// directory.
 func (m member) makeDir(ctx context.Context, dir string) error {
 	if err := m.run(ctx, "create a directory on", "mkdir", "-p", "--", dir); err != nil {
 		return err
@@ -183,27 +189,27 @@ func (m member) makeDir(ctx context.Context, dir string) error {
 	return m.chownToNode(ctx, dir)
 }
 
-// chownToNode gives away what root made for a node that does not run as root.
+// chownToNode changes the owner of a file that root created for a node that runs as another user.
 func (m member) chownToNode(ctx context.Context, file string) error {
-	seen, err := owners(ctx, m.Node, m.disk, file, path.Dir(file))
-	if err != nil || len(seen) < 2 || seen[0].uid != "0" {
+	perms, err := statOwners(ctx, m.Node, m.disk, file, path.Dir(file))
+	if err != nil || len(perms) < 2 || perms[0].uid != "0" {
 		return err
 	}
-	if me, _, err := answer(ctx, m.Node, m.disk, []string{"id", "-u"}); err != nil || strings.TrimSpace(me) != "0" {
+	if writerUID, _, err := runQuery(ctx, m.Node, m.disk, []string{"id", "-u"}); err != nil || strings.TrimSpace(writerUID) != "0" {
 		return err
 	}
-	to, err := runsAs(ctx, m.Node, m.disk)
+	to, err := resolveAccount(ctx, m.Node, m.disk)
 	if to.uid == "" {
-		to.uid, to.gid = seen[1].uid, seen[1].gid
+		to.uid, to.gid = perms[1].uid, perms[1].gid
 	}
-	if err != nil || to.free() {
+	if err != nil || to.isRootOrUnknown() {
 		return err
 	}
 	return m.run(ctx, "change the owner of a file of", "chown", to.uid+":"+to.gid, file)
 }
 
 func (q *Quorum) copyLog(ctx context.Context, m member) error {
-	source, err := q.unchanged(ctx, q.Plan.Source, q.Plan.Position)
+	source, err := q.readUnchangedLog(ctx, q.Plan.Source, q.Plan.Position)
 	if err != nil {
 		return err
 	}
@@ -218,46 +224,47 @@ func (q *Quorum) copyLog(ctx context.Context, m member) error {
 			return err
 		}
 	}
-	_, err = q.unchanged(ctx, m.ID, q.Plan.Position)
+	_, err = q.readUnchangedLog(ctx, m.ID, q.Plan.Position)
 	return err
 }
 
-// format gives each folder its meta.properties: the one that it had, or a new one. That is all
-// that a node needs which gets its log from others, and unlike Kafka's tool it names no voters.
+// format restores or creates meta.properties in each directory. A node that replicates its metadata
+// log needs nothing else. Unlike Kafka's storage tool, format sets no voters.
 func (q *Quorum) format(ctx context.Context, m member) (string, error) {
 	for _, dir := range m.place.Dirs {
 		meta := path.Join(dir, quorumread.Meta)
 		if err := m.move(ctx, path.Join(dir, quorumread.HeldMeta), meta); err != nil {
 			return "", err
 		}
-		if there, err := m.has(ctx, meta); err != nil {
+		if found, err := m.exists(ctx, meta); err != nil {
 			return "", err
-		} else if there {
+		} else if found {
 			continue
 		}
 		if err := m.makeDir(ctx, dir); err != nil {
 			return "", err
 		}
 		var id [16]byte
-		_, _ = rand.Read(id[:]) // it never fails
-		id[0] &= 0x7f           // no text that begins with a dash
+		_, _ = rand.Read(id[:]) // never fails
+		id[0] &= 0x7f           // the encoded ID must not start with a dash
 		text := fmt.Appendf(nil, "version=1\ncluster.id=%s\nnode.id=%d\ndirectory.id=%s\n", q.Plan.ClusterID, m.ID, kraftlog.Voter{Directory: id}.DirectoryID())
 		if err := m.disk.Put(ctx, meta, text); err != nil {
 			return "", err
 		}
 	}
 	if len(m.Commands.Enable) > 0 {
-		if err := m.run(ctx, "enable", m.Commands.Enable...); err != nil { // no reason to leave a cluster without a leader
+		if err := m.run(ctx, "enable", m.Commands.Enable...); err != nil { // a failure must not leave the cluster without a leader
 			return "it may not start at boot: " + err.Error(), nil
 		}
 	}
 	return "", nil
 }
 
-// force is the step without a way back, so all that the plan stands on is looked at once more.
+// force makes the node the only voter. This is irreversible, so it first verifies all preconditions
+// of the plan again.
 func (q *Quorum) force(ctx context.Context, m member) error {
 	if f, err := m.readLogDir(ctx, m.dir()); err != nil || f.Log.Epoch >= q.Plan.Epoch {
-		return err // or it was done before
+		return err // nil if the step was already done
 	}
 	var seed quorum.Folder
 	checkLogs := func(ctx context.Context) (err error) {
@@ -265,11 +272,11 @@ func (q *Quorum) force(ctx context.Context, m member) error {
 			if id == m.ID {
 				continue
 			}
-			if _, err := q.unchanged(ctx, id, position); err != nil {
+			if _, err := q.readUnchangedLog(ctx, id, position); err != nil {
 				return err
 			}
 		}
-		seed, err = q.unchanged(ctx, m.ID, q.Plan.Position)
+		seed, err = q.readUnchangedLog(ctx, m.ID, q.Plan.Position)
 		return err
 	}
 	return q.disrupt(ctx, []check{q.checkStillLeaderless, checkLogs, q.checkLostNodesDown}, func() error {
@@ -288,7 +295,7 @@ func (q *Quorum) makeSoleVoter(ctx context.Context, m member, f quorum.Folder) (
 		}
 		return q.appendSegment(ctx, m, f, kraftlog.SoleVoterBatch(f.Log.End, q.Plan.Epoch, time.Now(), f.Log.Voters(), seed))
 	}
-	voters := f.Listed // the list changes together with the file
+	voters := f.Listed // the voter list is updated together with the properties file
 	if len(voters) == 0 {
 		voters = []int32{m.ID}
 	}
@@ -298,7 +305,7 @@ func (q *Quorum) makeSoleVoter(ctx context.Context, m member, f quorum.Folder) (
 	return q.appendSegment(ctx, m, f, kraftlog.LeaderChangeBatch(f.Log.End, q.Plan.Epoch, time.Now(), m.ID))
 }
 
-// appendSegment begins the new epoch in a segment of its own, which is there whole or not at all.
+// appendSegment starts the new epoch in a separate segment, which is written atomically.
 func (q *Quorum) appendSegment(ctx context.Context, m member, f quorum.Folder, batches []byte) (err error) {
 	if q.Plan.RaiseEpochs {
 		if batches, err = f.Log.RaiseEpochs(batches, time.Now()); err != nil {
@@ -306,7 +313,7 @@ func (q *Quorum) appendSegment(ctx context.Context, m member, f quorum.Folder, b
 		}
 	}
 	log := path.Join(m.dir(), kraftlog.Folder)
-	// Kafka would drop these at its start, and our segment with them.
+	// Kafka would discard these files at startup, together with the new segment.
 	for _, name := range slices.Backward(f.Log.Dropped) {
 		if err := m.run(ctx, "truncate the metadata log of", "rm", "-f", "--", path.Join(log, name)); err != nil {
 			return err
@@ -326,8 +333,9 @@ func (q *Quorum) appendSegment(ctx context.Context, m member, f quorum.Folder, b
 	return err
 }
 
-// writeState writes the quorum-state of a static quorum, without leader or vote. Removing the file
-// would not do: the node would lead at an epoch that brokers have left behind.
+// writeState writes the quorum-state file of a static quorum, with no leader and no vote. If the
+// file were deleted instead, the node would become leader in an epoch older than that of the
+// brokers.
 func (m member) writeState(ctx context.Context, epoch int32, voters []int32) error {
 	var list []string
 	for _, id := range voters {
@@ -337,23 +345,25 @@ func (m member) writeState(ctx context.Context, epoch int32, voters []int32) err
 		`{"clusterId":"","leaderId":-1,"leaderEpoch":%d,"votedId":-1,"appliedOffset":0,"currentVoters":[%s],"data_version":0}`, epoch, strings.Join(list, ",")))
 }
 
-// written says that the node has the step's file; one that is neither that nor the one before is refused.
-func (m member) written(ctx context.Context, step recovery.Step) (bool, error) {
-	now := ""
+// hasPlannedFile reports whether the node already has the step's properties file. It rejects a file
+// that matches neither the old nor the new checksum.
+func (m member) hasPlannedFile(ctx context.Context, step recovery.Step) (bool, error) {
+	current := ""
 	if text, err := m.disk.ReadFile(ctx, m.Properties); err == nil {
-		now = remote.Sum(text)
+		current = remote.Sum(text)
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return false, err
 	}
-	if now != step.Before && now != step.After {
+	if current != step.Before && current != step.After {
 		return false, recovery.Refuse("%s of %s has changed since the plan was built: restore it, or plan again with --replan", m.Properties, m.Name())
 	}
-	return now == step.After, nil
+	return current == step.After, nil
 }
 
-// configure writes a node's file, last, so that it tells that the whole step is done.
+// configure writes a node's properties file. That write comes last, so it marks the step as
+// complete.
 func (q *Quorum) configure(ctx context.Context, m member, step recovery.Step) error {
-	done, err := m.written(ctx, step)
+	done, err := m.hasPlannedFile(ctx, step)
 	if err == nil && !done {
 		err = q.replaceFile(ctx, m, step)
 	}
@@ -369,9 +379,9 @@ func (q *Quorum) replaceFile(ctx context.Context, m member, step recovery.Step) 
 		return err
 	}
 	f, err := quorumread.Identity(ctx, m.disk, m.dir())
-	if err == nil && len(step.Voters) > 0 && f.Heard > 0 { // Kafka 3.7 does not start with another list than its quorum-state has
+	if err == nil && len(step.Voters) > 0 && f.Heard > 0 { // Kafka 3.7 does not start if its voter list differs from quorum-state
 		if m.Role == cluster.Controller {
-			f.Heard++ // only a later epoch may forget a vote
+			f.Heard++ // a vote may be cleared only in a later epoch
 		}
 		err = m.writeState(ctx, f.Heard, step.Voters)
 	}

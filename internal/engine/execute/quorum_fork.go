@@ -25,7 +25,7 @@ func (q *Quorum) setForkAside(ctx context.Context, m member) (string, error) {
 		return "", err
 	}
 	log := path.Join(m.dir(), kraftlog.Folder)
-	if there, err := m.has(ctx, log); err != nil || !there {
+	if there, err := m.exists(ctx, log); err != nil || !there {
 		return "", err
 	}
 	own, err := quorumread.Folder(ctx, m.disk, m.dir())

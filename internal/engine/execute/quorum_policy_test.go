@@ -59,7 +59,7 @@ func TestWithBrokerPolicy(t *testing.T) {
 // failedRecovery runs a recovery up to the start of its seed, and plans its abort.
 func failedRecovery(t *testing.T, own, newest kraftlogtest.Log) (q *Quorum, properties []byte) {
 	t.Helper()
-	q = stoppedSurvivors(t, own, newest)
+	q = newRecoveryFixture(t, own, newest)
 	seed, _ := q.Cluster.Node(1)
 	properties, _ = os.ReadFile(seed.Properties)
 	var done []string

@@ -11,9 +11,9 @@ import (
 	"migrator/internal/remote"
 )
 
-// enable sees to it that a controller comes back after a reboot: two that did not
-// took the quorum's majority away. One that does already is left alone, so whoever
-// may not let migrator do it does it by hand.
+// enable makes a controller start at boot, so that reboots do not cost the quorum its majority. It
+// skips a controller that is already enabled, so an operator can do this manually if migrator lacks
+// the permission.
 func (e *Executor) enable(ctx context.Context, t Task) (Result, error) {
 	n, node, err := e.node(t)
 	if err != nil {
@@ -23,7 +23,7 @@ func (e *Executor) enable(ctx context.Context, t Task) (Result, error) {
 	if !ok || !slices.Equal(t.Action.Argv, m.Enable()) {
 		return Result{Detail: "enabled"}, persist(ctx, func() error { return command(ctx, node, n, "enable", t.Action.Argv) })
 	}
-	state, err := afterReboot(ctx, n, node, m)
+	state, err := queryBootState(ctx, n, node, m)
 	if err != nil {
 		return Result{}, err
 	}
@@ -45,19 +45,19 @@ func (e *Executor) enable(ctx context.Context, t Task) (Result, error) {
 	}
 }
 
-// afterReboot is the manager's own word for what it does with the node then.
-func afterReboot(ctx context.Context, n config.Node, node remote.Node, m config.Manager) (string, error) {
-	question := []string{"is-enabled", m.Unit}
+// queryBootState returns the enablement state of a unit, or the restart policy of a container.
+func queryBootState(ctx context.Context, n config.Node, node remote.Node, m config.Manager) (string, error) {
+	args := []string{"is-enabled", m.Unit}
 	if m.Kind == "docker" {
-		question = []string{"inspect", "--type=container", "--format={{.HostConfig.RestartPolicy.Name}}", m.Unit}
+		args = []string{"inspect", "--type=container", "--format={{.HostConfig.RestartPolicy.Name}}", m.Unit}
 	}
-	text, _, err := asked(ctx, n, node, m, question...)
+	text, _, err := asked(ctx, n, node, m, args...)
 	return strings.TrimSpace(text), err
 }
 
-// disable keeps a controller from starting again. Where only its service manager
-// is told, a refusal holds no way back: without the folder that is moved aside the
-// controller does not start anyway.
+// disable prevents a controller from starting again. A failure of the service manager's standard
+// command does not block the revert, because the controller cannot start once its log directory is
+// archived.
 func (e *Executor) disable(ctx context.Context, t Task) (Result, error) {
 	n, node, err := e.node(t)
 	if err != nil {

@@ -12,31 +12,31 @@ import (
 	"migrator/internal/zkread"
 )
 
-// killed is a host whose broker was killed as it stopped.
-type killed struct{ *host }
+// killedBrokerHost is a host whose broker was killed during shutdown.
+type killedBrokerHost struct{ *host }
 
-func (killed) ReadFile(context.Context, string) ([]byte, error) {
+func (killedBrokerHost) ReadFile(context.Context, string) ([]byte, error) {
 	return []byte("zookeeper.session.timeout.ms=6000\n"), nil
 }
 
-// A container ends a broker after ten seconds. Its next life was started at once, met the
-// registration of the last one in ZooKeeper, and died of it.
-func TestABrokerIsStartedOnceItsOldSessionHasEnded(t *testing.T) {
+// A container runtime kills a stopping broker after ten seconds. A process that starts immediately
+// afterward would find the old registration in ZooKeeper and exit.
+func TestStart_WaitsForOldSessionToExpire(t *testing.T) {
 	s := server(t)
 	s.PutEphemeral("/brokers/ids/7", []byte("{}"))
 	h := &host{}
 	e := h.on()
 	e.m.Nodes[0].Role = cluster.Broker
-	e.nodes[7] = killed{h}
+	e.nodes[7] = killedBrokerHost{h}
 	var err error
 	if e.zk, err = zkread.Open(s.Addr(), 5*time.Second, zkread.Login{}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(e.zk.Close)
-	var told []string
+	var reports []string
 	report := func(p Progress) {
 		text := p.Text
-		told = append(told, text)
+		reports = append(reports, text)
 		if text != "" {
 			if slices.Contains(h.heard, "start") {
 				t.Error("it was started beside its old session")
@@ -49,9 +49,9 @@ func TestABrokerIsStartedOnceItsOldSessionHasEnded(t *testing.T) {
 	if _, err := e.start(t.Context(), do); err != nil || !slices.Contains(h.heard, "start") {
 		t.Errorf("%v; the node was told %v", err, h.heard)
 	}
-	if len(told) != 2 || told[1] != "" {
-		t.Errorf("the status said %q, want what is waited for, and its end", told)
+	if len(reports) != 2 || reports[1] != "" {
+		t.Errorf("the status said %q, want what is waited for, and its end", reports)
 	}
 }
 
-var _ remote.Node = killed{}
+var _ remote.Node = killedBrokerHost{}

@@ -15,9 +15,9 @@ import (
 	"migrator/internal/remote"
 )
 
-// install puts a version in place. The node's file may go with the old one: packages
-// bring their own, and it often lies behind the link that is replaced. It is put back
-// after a failure too, for then the node is started with whatever is there.
+// install installs a Kafka version and then restores the node's properties file. Packages ship
+// their own file, and the file is often under the symlink that is replaced. It is restored after a
+// failure too, because the node is then started with whichever version is present.
 func (e *Executor) install(ctx context.Context, t Task) (Result, error) {
 	n, node, err := e.node(t)
 	if err != nil {
@@ -28,18 +28,18 @@ func (e *Executor) install(ctx context.Context, t Task) (Result, error) {
 	if err := requireStopped(limited, t, n, node); err != nil {
 		return Result{}, err
 	}
-	was, err := owners(limited, n, node, t.Action.Path)
+	oldPerms, err := statOwners(limited, n, node, t.Action.Path)
 	if err != nil {
 		return Result{}, err
 	}
-	failed := repeated(limited, node, n, t.Action)
+	installErr := runToCompletion(limited, node, n, t.Action)
 	verified := false
-	if failed == nil {
-		verified, failed = e.verifyInstall(limited, n, node, t.Action)
+	if installErr == nil {
+		verified, installErr = e.verifyInstall(limited, n, node, t.Action)
 	}
-	ending, end := context.WithTimeout(ctx, unseenLimit)
-	defer end()
-	replaced, err := e.keepFile(ending, n, node, t.Action, was)
+	restoreCtx, cancelRestore := context.WithTimeout(ctx, unseenLimit)
+	defer cancelRestore()
+	replaced, err := e.preserveProperties(restoreCtx, n, node, t.Action, oldPerms)
 	res := Result{Detail: "Kafka " + t.Action.Version + " is installed"}
 	if verified {
 		res.Detail += " and verified"
@@ -47,11 +47,12 @@ func (e *Executor) install(ctx context.Context, t Task) (Result, error) {
 	if replaced {
 		res.Detail += "; the installation replaced " + t.Action.Path + ", which was restored"
 	}
-	return res, errors.Join(failed, err)
+	return res, errors.Join(installErr, err)
 }
 
-// repeated gives a command until its end is seen: nothing else tells what came of it.
-func repeated(ctx context.Context, node remote.Node, n config.Node, a plan.Action) error {
+// runToCompletion repeats a command after each lost connection, because only its exit code shows
+// the outcome.
+func runToCompletion(ctx context.Context, node remote.Node, n config.Node, a plan.Action) error {
 	for {
 		lost, err := given(ctx, persist, node, n, a)
 		if !lost || err != nil {
@@ -63,12 +64,13 @@ func repeated(ctx context.Context, node remote.Node, n config.Node, a plan.Actio
 	}
 }
 
-// keepFile sees to it that the node's file is the action's, with the owner and mode that
-// it had. A controller that is being made may have none yet: one that came is moved aside.
-func (e *Executor) keepFile(ctx context.Context, n config.Node, node remote.Node, a plan.Action, was []owned) (replaced bool, err error) {
-	var now []byte
-	err = persist(ctx, func() (err error) { now, err = node.ReadFile(ctx, a.Path); return err })
-	expect := remote.Expect{SHA256: remote.Sum(now)}
+// preserveProperties restores the planned properties file with its previous owner and mode. A new
+// controller may have no file yet; in that case, a file created by the installation is moved to a
+// backup path.
+func (e *Executor) preserveProperties(ctx context.Context, n config.Node, node remote.Node, a plan.Action, oldPerms []filePerm) (replaced bool, err error) {
+	var current []byte
+	err = persist(ctx, func() (err error) { current, err = node.ReadFile(ctx, a.Path); return err })
+	expect := remote.Expect{SHA256: remote.Sum(current)}
 	if errors.Is(err, fs.ErrNotExist) {
 		expect, err = remote.Expect{Absent: true}, nil
 	}
@@ -79,18 +81,18 @@ func (e *Executor) keepFile(ctx context.Context, n config.Node, node remote.Node
 		return false, command(ctx, node, n, "move aside the properties file that the installation created on", []string{"mv", "--", a.Path, remote.BackupPath(a.Path, expect.SHA256)})
 	}
 	data, err := e.blobs.Get(a.After)
-	if err == nil && len(was) > 0 && !expect.Absent { // first: what came with the software is readable for all
-		err = chownPath(ctx, n, node, "chmod", strconv.FormatUint(was[0].mode, 8), a.Path)
+	if err == nil && len(oldPerms) > 0 && !expect.Absent { // chmod before writing, because the packaged file is world-readable
+		err = chownPath(ctx, n, node, "chmod", strconv.FormatUint(oldPerms[0].mode, 8), a.Path)
 	}
 	if err == nil {
 		options := remote.WriteOptions{Expect: expect}
-		if len(was) > 0 {
-			options.Mode = fs.FileMode(was[0].mode)
+		if len(oldPerms) > 0 {
+			options.Mode = fs.FileMode(oldPerms[0].mode)
 		}
 		err = persist(ctx, func() error { return node.WriteFile(ctx, a.Path, data, options) })
 	}
-	if err == nil && len(was) > 0 {
-		err = chownPath(ctx, n, node, "chown", was[0].uid+":"+was[0].gid, a.Path)
+	if err == nil && len(oldPerms) > 0 {
+		err = chownPath(ctx, n, node, "chown", oldPerms[0].uid+":"+oldPerms[0].gid, a.Path)
 	}
 	if err != nil {
 		return true, fmt.Errorf("the installation replaced %s on %s, and it cannot be restored: %w", a.Path, label(n), err)
@@ -98,15 +100,16 @@ func (e *Executor) keepFile(ctx context.Context, n config.Node, node remote.Node
 	return true, nil
 }
 
-// requirePlannedFile keeps a node down whose file went with its software: with the one of
-// the distribution it would come up as another broker, on empty folders.
+// requirePlannedFile prevents the start of a node whose properties file was lost during an
+// installation. With the distribution's default file, it would start as a different broker with
+// empty log directories.
 func (e *Executor) requirePlannedFile(ctx context.Context, t Task, n config.Node, node remote.Node) error {
 	if !t.Restore || t.Step.Installs()[n.ID] == "" {
 		return nil
 	}
-	var now []byte
-	err := persist(ctx, func() (err error) { now, err = node.ReadFile(ctx, n.Properties); return err })
-	sum := remote.Sum(now)
+	var current []byte
+	err := persist(ctx, func() (err error) { current, err = node.ReadFile(ctx, n.Properties); return err })
+	sum := remote.Sum(current)
 	if err != nil || !slices.ContainsFunc(t.Step.Actions, func(a plan.Action) bool {
 		return a.Kind == plan.Write && *a.Node == n.ID && (a.Before == sum || a.After == sum)
 	}) {
@@ -118,8 +121,8 @@ func (e *Executor) requirePlannedFile(ctx context.Context, t Task, n config.Node
 	return nil
 }
 
-// MigratesWithOldVersion says that a start would put a broker into migration mode although
-// its installation failed. Kafka migrates the metadata whatever version that broker runs.
+// MigratesWithOldVersion reports whether a start would put a broker into migration mode although
+// its installation failed. Kafka migrates the metadata regardless of that broker's version.
 func (t Task) MigratesWithOldVersion() bool {
 	want := t.Step.Installs()[*t.Action.Node]
 	return t.Restore && t.Step.Mode == cluster.ZKMigrating && want != "" && t.Software[*t.Action.Node] != want

@@ -17,26 +17,27 @@ import (
 	"migrator/internal/zkread"
 )
 
-// featureLimit is how long a refusal is taken for a controller that has just begun to
-// lead, and has not heard from every node what it supports.
-const featureLimit = 30 * time.Second
+// featureRetryTimeout is how long a rejected feature update is retried. A newly elected controller
+// may not know yet which levels each node supports.
+const featureRetryTimeout = 30 * time.Second
 
 func (e *Executor) raiseFeature(ctx context.Context, t Task) (Result, error) {
 	a := t.Action
-	var refusal error
-	err := untilAccepted(ctx, func(ctx context.Context) error {
+	var requestErr error
+	err := retryUntilAccepted(ctx, func(ctx context.Context) error {
 		return Disrupt(ctx, t.Permit, func() error {
-			refusal = kafkaadmin.RaiseFeature(ctx, e.cluster, a.Feature, a.Level)
-			return refusal
+			requestErr = kafkaadmin.RaiseFeature(ctx, e.cluster, a.Feature, a.Level)
+			return requestErr
 		})
 	})
-	err = cmp.Or(refusal, err) // a request that timed out may have succeeded, whatever happened to the permit since
+	err = cmp.Or(requestErr, err) // a request that timed out may have succeeded, whatever happened to the permit since
 	return Result{Detail: fmt.Sprintf("%s is at level %d", a.Feature, a.Level)}, err
 }
 
-// validateFeatures keeps a refusal of the last feature from coming after the first was raised.
+// validateFeatures validates all levels in advance, so that no feature is rejected after another
+// has been raised.
 func (e *Executor) validateFeatures(ctx context.Context, t Task) (Result, error) {
-	err := untilAccepted(ctx, func(ctx context.Context) error { return kafkaadmin.ValidateFeatures(ctx, e.cluster, t.Step.Raises()) })
+	err := retryUntilAccepted(ctx, func(ctx context.Context) error { return kafkaadmin.ValidateFeatures(ctx, e.cluster, t.Step.Raises()) })
 	if err == nil {
 		return Result{Detail: "Kafka accepts the new levels"}, nil
 	}
@@ -46,18 +47,18 @@ func (e *Executor) validateFeatures(ctx context.Context, t Task) (Result, error)
 	return Result{}, fmt.Errorf("no feature was raised: %w", err)
 }
 
-func untilAccepted(ctx context.Context, request func(context.Context) error) error {
-	for until := time.Now().Add(featureLimit); ; {
-		limited, cancel := context.WithTimeout(ctx, featureLimit)
+func retryUntilAccepted(ctx context.Context, request func(context.Context) error) error {
+	for deadline := time.Now().Add(featureRetryTimeout); ; {
+		limited, cancel := context.WithTimeout(ctx, featureRetryTimeout)
 		err := request(limited)
 		cancel()
-		if err == nil || errors.Is(err, ErrNotBegun) || time.Now().After(until) || sleep.For(ctx, time.Second) != nil {
+		if err == nil || errors.Is(err, ErrNotBegun) || time.Now().After(deadline) || sleep.For(ctx, time.Second) != nil {
 			return err
 		}
 	}
 }
 
-// stopZooKeeper gives a server its command; that it is off, a gate sees.
+// stopZooKeeper runs the stop command of one server. A gate verifies that the server is down.
 func (e *Executor) stopZooKeeper(ctx context.Context, t Task) (Result, error) {
 	a, servers := t.Action, e.m.ZooKeeper.Retire.Servers
 	i := slices.IndexFunc(servers, func(s config.Node) bool { return s.Address() == a.Server })
@@ -67,22 +68,22 @@ func (e *Executor) stopZooKeeper(ctx context.Context, t Task) (Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
 	var res remote.Result
-	machine, err := remote.Open(servers[i].Access)
+	node, err := remote.Open(servers[i].Access)
 	if err == nil {
 		err = persist(ctx, func() error {
-			return Disrupt(ctx, t.Permit, func() (err error) { res, err = machine.Run(ctx, a.Argv); return err })
+			return Disrupt(ctx, t.Permit, func() (err error) { res, err = node.Run(ctx, a.Argv); return err })
 		})
 	}
 	if err == nil && res.Exit != 0 {
 		err = fmt.Errorf("%s exited with code %d: %s", a.Argv[0], res.Exit, said(res))
 	}
-	if err != nil && !e.zooKeeperDown(ctx, a.Server) { // Kafka's own script fails where nothing is left to stop
+	if err != nil && !e.isZooKeeperDown(ctx, a.Server) { // Kafka's stop script fails if the server is already down
 		return Result{}, fmt.Errorf("stop ZooKeeper at %s: %w", a.Server, err)
 	}
 	return Result{Detail: "stopped " + a.Server}, nil
 }
 
-func (e *Executor) zooKeeperDown(ctx context.Context, address string) bool {
+func (e *Executor) isZooKeeperDown(ctx context.Context, address string) bool {
 	servers, _ := e.zk.Servers(ctx)
 	return slices.ContainsFunc(servers, func(s zkread.Server) bool { return s.Addr == address && errors.Is(s.Err, syscall.ECONNREFUSED) })
 }

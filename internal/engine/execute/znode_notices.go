@@ -13,36 +13,37 @@ import (
 const noticesPath = "/config/changes"
 
 const (
-	// noticesEvery is how often our notices are looked for. Each one that lies
-	// there costs every broker in ZooKeeper mode a read at the next change.
-	noticesEvery = 5 * time.Second
-	// noticeAge leaves brokers time to read it; who was away reads all settings anew.
-	noticeAge    = 5 * time.Second
-	noticesRead  = 200  // new ones in one look
-	noticesLarge = 1000 // of a list longer than this looks become rarer
+	// noticeScanInterval is how often change notifications are listed. Each remaining one costs
+	// every ZooKeeper-mode broker a read at the next change.
+	noticeScanInterval = 5 * time.Second
+	// noticeMinAge gives brokers time to read a notification. A broker that was disconnected
+	// reloads all configs.
+	noticeMinAge      = 5 * time.Second
+	maxNoticeReads    = 200  // new notifications read per scan
+	noticeBackoffSize = 1000 // each multiple of this list length adds one scan interval
 )
 
-// notices removes what our own client's metadata writes leave: one notice for
-// each changed setting. Only brokers in ZooKeeper mode remove any, after a quarter
-// of an hour; once all run in KRaft mode they would pile up until no answer of
-// ZooKeeper holds their list, and the way back with it.
+// notices tracks the config change notifications that the canary's metadata writes create, one per
+// change. Only ZooKeeper-mode brokers purge notifications, after 15 minutes. Once all brokers run
+// in KRaft mode, the list would grow until it no longer fits in a ZooKeeper response, which would
+// prevent a revert.
 type notices struct {
-	entity string // whose notices are ours, such as topics/__migrator_canary
+	entity string // the canary's entity path, such as topics/__migrator_canary
 	next   time.Time
-	ours   map[string]time.Time // when we first saw it
+	ours   map[string]time.Time // when each notification was first seen
 	others map[string]bool
 }
 
-// RemovesNotices lets the session remove notices of changes to a topic of ours
-// while it holds the lock.
+// RemovesNotices makes the session delete the config change notifications of a topic that migrator
+// owns, while it holds the lock.
 func (z *ZNodes) RemovesNotices(topic string) {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 	z.notices.entity = "topics/" + topic
 }
 
-// tidy is the keeper's alone. What fails, for want of a right too, is tried
-// again at the next look.
+// tidy deletes the canary's old notifications. Only the goroutine that maintains the lock may call
+// it. Failures, including permission errors, are retried at the next scan.
 func (z *ZNodes) tidy(now time.Time) {
 	z.mu.Lock()
 	n := &z.notices
@@ -51,8 +52,8 @@ func (z *ZNodes) tidy(now time.Time) {
 	if !due || !z.Held() {
 		return
 	}
-	n.next = now.Add(noticesEvery)
-	ctx, cancel := context.WithTimeout(z.stopped, z.timeout/3) // the lock is looked after in the same turn
+	n.next = now.Add(noticeScanInterval)
+	ctx, cancel := context.WithTimeout(z.stopped, z.timeout/3) // the same loop must also maintain the lock
 	defer cancel()
 	names, err := call(ctx, func() ([]string, error) {
 		names, _, err := z.conn.Children(z.full(noticesPath))
@@ -61,12 +62,12 @@ func (z *ZNodes) tidy(now time.Time) {
 	if err != nil {
 		return
 	}
-	n.next = now.Add(noticesEvery * time.Duration(1+len(names)/noticesLarge))
-	n.forget(names)
+	n.next = now.Add(noticeScanInterval * time.Duration(1+len(names)/noticeBackoffSize))
+	n.prune(names)
 	z.readNotices(ctx, names, now)
 	var old []any
 	for name, seen := range n.ours {
-		if now.Sub(seen) >= noticeAge && len(old) < mostWrites {
+		if now.Sub(seen) >= noticeMinAge && len(old) < mostWrites {
 			old = append(old, &zk.DeleteRequest{Path: z.full(noticesPath + "/" + name), Version: -1})
 		}
 	}
@@ -75,8 +76,8 @@ func (z *ZNodes) tidy(now time.Time) {
 	}
 }
 
-// forget drops what is no longer listed.
-func (n *notices) forget(names []string) {
+// prune drops the notifications that are no longer listed.
+func (n *notices) prune(names []string) {
 	ours, others := make(map[string]time.Time), make(map[string]bool)
 	for _, name := range names {
 		if seen, ok := n.ours[name]; ok {
@@ -89,9 +90,9 @@ func (n *notices) forget(names []string) {
 	n.ours, n.others = ours, others
 }
 
-// readNotices looks whose the new ones are.
+// readNotices reads new notifications to identify those of the canary.
 func (z *ZNodes) readNotices(ctx context.Context, names []string, now time.Time) {
-	n, left := &z.notices, noticesRead
+	n, left := &z.notices, maxNoticeReads
 	for _, name := range slices.Sorted(slices.Values(names)) {
 		if _, ours := n.ours[name]; ours || n.others[name] {
 			continue

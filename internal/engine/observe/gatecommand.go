@@ -13,23 +13,23 @@ import (
 )
 
 const (
-	ownSource = "gates.command in migrations.yaml"
-	ownEvery  = 5 * time.Second
-	ownLimit  = time.Minute
+	gateCommandSource   = "gates.command in migrations.yaml"
+	gateCommandInterval = 5 * time.Second
+	gateCommandTimeout  = time.Minute
 )
 
-// gateCommandReads ask the operator's own command whether the next batch may be restarted.
+// gateCommandReads returns the read that runs gates.command for the next batch.
 func (o *Observer) gateCommandReads(ctx context.Context, want Want) []read {
 	if len(want.Own) == 0 {
 		return nil
 	}
 	if !slices.Equal(o.ownAbout, want.Own) {
 		o.ownAbout = slices.Clone(want.Own)
-		o.own.forget() // what it said was about another batch
+		o.own.forget() // the cached result applies to another batch
 	}
 	batch := o.ownAbout
-	first := o.own.refresh(ctx, o, ownSource, ownEvery, ownLimit, func(ctx context.Context) (facts.Own, error) { return o.runGateCommand(ctx, batch) })
-	return []read{taken(o, &o.own, ownSource, first, func(s *facts.Snapshot, f facts.Fact[facts.Own]) { s.Own = f })}
+	first := o.own.refresh(ctx, o, gateCommandSource, gateCommandInterval, gateCommandTimeout, func(ctx context.Context) (facts.Own, error) { return o.runGateCommand(ctx, batch) })
+	return []read{taken(o, &o.own, gateCommandSource, first, func(s *facts.Snapshot, f facts.Fact[facts.Own]) { s.Own = f })}
 }
 
 func (o *Observer) runGateCommand(ctx context.Context, batch []int32) (facts.Own, error) {
@@ -48,12 +48,12 @@ func (o *Observer) runGateCommand(ctx context.Context, batch []int32) (facts.Own
 	if err != nil {
 		return facts.Own{}, err
 	}
-	said := strings.TrimSpace(res.Stderr)
-	if said == "" {
-		said = strings.TrimSpace(res.Stdout)
+	output := strings.TrimSpace(res.Stderr)
+	if output == "" {
+		output = strings.TrimSpace(res.Stdout)
 	}
-	if said == "" {
-		said = "no output"
+	if output == "" {
+		output = "no output"
 	}
-	return facts.Own{Batch: batch, Exit: res.Exit, Said: sanitize.Line(said)}, nil
+	return facts.Own{Batch: batch, Exit: res.Exit, Said: sanitize.Line(output)}, nil
 }

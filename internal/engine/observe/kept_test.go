@@ -7,8 +7,8 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// A guest asks little, however much there is to read.
-func TestTopicsOfALargeClusterAreReadMoreSeldomAtRest(t *testing.T) {
+// Larger clusters are scanned less often to limit the load on ZooKeeper.
+func TestTopicScan_IdleIntervalGrowsWithPartitionCount(t *testing.T) {
 	for partitions, want := range map[int]time.Duration{0: 10 * time.Second, 3_000: 10 * time.Second, 7_500: 15 * time.Second, 200_000: 30 * time.Second} {
 		topic := facts.ZKTopic{Partitions: map[int32]facts.ZKPartition{}}
 		for n := range partitions {

@@ -8,21 +8,21 @@ import (
 	"migrator/internal/zkread"
 )
 
-// refusedTimeout bounds the trial writes.
-const refusedTimeout = 10 * time.Second
+// trialWriteTimeout bounds the trial writes.
+const trialWriteTimeout = 10 * time.Second
 
-// maxStateZnodes bounds the partitions whose znodes are tried: a try is a write for the
-// ensemble, and topics made at different times can have different ACLs.
+// maxStateZnodes limits how many partition znodes are tested. Topics created at different times can
+// have different ACLs, but each test costs the ensemble a write.
 const maxStateZnodes = 3
 
-// DeniedWrites answers which writes of a way back ZooKeeper would refuse. Nothing is changed.
+// DeniedWrites returns the writes of a revert that ZooKeeper would deny. It changes nothing.
 func DeniedWrites(ctx context.Context, zk *zkread.Reader, snap facts.Snapshot) ([]string, error) {
-	limited, cancel := context.WithTimeout(ctx, refusedTimeout)
+	limited, cancel := context.WithTimeout(ctx, trialWriteTimeout)
 	defer cancel()
 	return zk.Refused(limited, sampleStateZnodes(snap))
 }
 
-// sampleStateZnodes are znodes of partitions, spread over all.
+// sampleStateZnodes returns an evenly spaced sample of partition state znodes.
 func sampleStateZnodes(snap facts.Snapshot) []string {
 	md, _ := snap.Metadata.Get()
 	var out []string

@@ -11,16 +11,15 @@ import (
 	"migrator/internal/remote/sshtest"
 )
 
-// Each round gave every host a dozen commands, and sshd and sudo noted each one,
-// for as long as a migration rested.
-func TestRoundsAtRestGiveAHostNoCommand(t *testing.T) {
+// sshd and sudo log every command, so polling an idle migration must not run any.
+func TestIdlePoll_RunsNoCommands(t *testing.T) {
 	server := sshtest.Start(t, "127.0.0.2", "LogLevel VERBOSE")
 	dir := t.TempDir()
 	n := threeAndThree().Nodes[0]
 	n.Access, n.LogDirs = server.Access(), []string{dir}
 	n.Properties, n.Logs.Files = filepath.Join(dir, "server.properties"), []string{filepath.Join(dir, "server.log")}
 	n.Commands.Running = []string{"true"}
-	if os.Geteuid() == 0 { // who may always use sudo
+	if os.Geteuid() == 0 { // root can always use sudo
 		n.Access.SSH.Become = []string{"sudo", "-n"}
 	}
 	for path, text := range map[string]string{n.Properties: "broker.id=1\n", n.Logs.Files[0]: "[1] INFO a\n[2] INFO b\n", filepath.Join(dir, "meta.properties"): "version=0\nbroker.id=1\n"} {
@@ -37,9 +36,9 @@ func TestRoundsAtRestGiveAHostNoCommand(t *testing.T) {
 	if _, err := o.MarkLogs(t.Context(), []int32{n.ID}); err != nil {
 		t.Fatal(err)
 	}
-	sessions := func(rounds int, want Want) int {
+	sessions := func(polls int, want Want) int {
 		before := strings.Count(server.Log(), "Starting session")
-		for range rounds {
+		for range polls {
 			got := o.Round(t.Context(), want)
 			if !got.Running[n.ID].Known() || !got.Files[n.ID].Known() || !got.Meta[n.ID].Known() || !got.Lines[n.ID].Known() {
 				t.Errorf("unknown: %v", unknowns(got))
@@ -58,8 +57,8 @@ func TestRoundsAtRestGiveAHostNoCommand(t *testing.T) {
 	}
 }
 
-// Controllers stand still from their first files to their first step, and after a way back.
-func TestRoundsAtRestGiveTheHostOfAStoppedUnitNoCommand(t *testing.T) {
+// Controllers are down until their first step, and again after a revert.
+func TestIdlePoll_RunsNoCommandsForStoppedUnit(t *testing.T) {
 	server := sshtest.Start(t, "127.0.0.2", "LogLevel VERBOSE")
 	n := threeAndThree().Nodes[3]
 	n.Access, n.Commands.Running = server.Access(), []string{"false"}
@@ -68,29 +67,29 @@ func TestRoundsAtRestGiveTheHostOfAStoppedUnitNoCommand(t *testing.T) {
 	m.Nodes, m.Gates.MaxFactAge, s.nodes = []config.Node{n}, time.Nanosecond, openNodes()
 	o := newObserver(m, Deps{}, s)
 	defer closed(t, o)
-	stopped := func(rounds int) int {
+	countSessions := func(polls int) int {
 		before := strings.Count(server.Log(), "Starting session")
-		for range rounds {
-			if yes, known := o.Round(t.Context(), Want{Rest: true}).Running[n.ID].Get(); yes || !known {
-				t.Errorf("runs %v, known %v", yes, known)
+		for range polls {
+			if running, known := o.Round(t.Context(), Want{Rest: true}).Running[n.ID].Get(); running || !known {
+				t.Errorf("runs %v, known %v", running, known)
 			}
 		}
 		return strings.Count(server.Log(), "Starting session") - before
 	}
-	if stopped(3) == 0 {
+	if countSessions(3) == 0 {
 		t.Fatal("the host's log names no session, so the test proves nothing")
 	}
 	quiet := false
 	for range 10 { // other tests start Java processes too
-		quiet = quiet || stopped(20) == 0
+		quiet = quiet || countSessions(20) == 0
 	}
 	if !quiet {
 		t.Error("no 20 rounds at rest gave the host no command")
 	}
 	sshtest.Kafka(t, "relative.properties")
 	noticed := false
-	for range 1000 { // it has its name once exec is done
-		if noticed = stopped(1) > 0; noticed {
+	for range 1000 { // the process name changes only after exec
+		if noticed = countSessions(1) > 0; noticed {
 			break
 		}
 	}

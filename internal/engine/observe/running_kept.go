@@ -11,80 +11,81 @@ import (
 	"migrator/internal/remote"
 )
 
-// recheckInterval is when a node's manager is asked although no process says that
-// anything changed.
+// recheckInterval is how often a node's service manager is queried even though the process list is
+// unchanged.
 const recheckInterval = 10 * time.Minute
 
-// processes is a way to a node that tells of its processes without a new one.
-type processes interface {
+// processInspector inspects the processes of a host without starting a new one.
+type processInspector interface {
 	Find(ctx context.Context, properties string) (remote.Process, error)
 	Lives(ctx context.Context, p remote.Process) bool
 	Java(ctx context.Context) (remote.Java, error)
 }
 
-// lastAnswer is what a node's `running` command said last. It belongs to the one
-// read of that name.
+// lastAnswer caches the last result of a node's `running` command. Only that node's runningRead
+// accesses it.
 type lastAnswer struct {
-	fact      facts.Fact[bool] // begun when the command was
-	process   *remote.Process  // of a node that runs; nil where none was found
-	java      *remote.Java     // of a node that does not run: what there was before the command; nil where that proves nothing
+	fact      facts.Fact[bool] // timestamped with the start of the command
+	process   *remote.Process  // the process of a running node; nil if none was found
+	java      *remote.Java     // for a stopped node, the process list before the command; nil if inconclusive
 	container containerID
 }
 
-// containerID is how the processes of a container are known.
+// containerID caches the ID that identifies the processes of a container.
 type containerID struct {
-	id    string
-	asked time.Time
+	id        string
+	queriedAt time.Time
 }
 
-// holds says that the answer is still certain: the node's process lives, or no
-// Java process began since it had none.
-func (l *lastAnswer) holds(ctx context.Context, seen processes, now time.Time) bool {
+// isValid reports whether the cached result is still correct: the node's process is alive, or no
+// Java process has started since the node was found stopped.
+func (l *lastAnswer) isValid(ctx context.Context, inspector processInspector, now time.Time) bool {
 	switch {
 	case l.process != nil:
-		return seen.Lives(ctx, *l.process)
+		return inspector.Lives(ctx, *l.process)
 	case l.java != nil && now.Sub(l.fact.Begun()) < recheckInterval:
-		java, err := seen.Java(ctx)
+		java, err := inspector.Java(ctx)
 		return err == nil && java.NoneSince(*l.java)
 	}
 	return false
 }
 
-// stoppedAmong is what a no can be tied to. A node that has a Java process may be
-// about to run without another one: its command may ask for its port.
-func stoppedAmong(ctx context.Context, n config.Node, seen processes, java remote.Java) *remote.Java {
+// stoppedBaseline returns the process list against which a "stopped" result is validated. It
+// returns nil if the node already has a Java process: the command may probe a port, so its result
+// can change without a new process.
+func stoppedBaseline(ctx context.Context, n config.Node, inspector processInspector, java remote.Java) *remote.Java {
 	unit, ok := n.Unit()
 	if !ok || len(java.Under(func(name string) bool { return name == unit })) > 0 {
 		return nil
 	}
-	if _, err := seen.Find(ctx, n.StartedWith()); err == nil {
+	if _, err := inspector.Find(ctx, n.StartedWith()); err == nil {
 		return nil
 	}
 	return &java
 }
 
-// processOf is the one Java process of a node that runs: that with its properties
-// file, or else the one in its unit or container.
-func (o *Observer) processOf(ctx context.Context, n config.Node, seen processes, c *containerID, now time.Time) *remote.Process {
-	if p, err := seen.Find(ctx, n.StartedWith()); err == nil {
+// findProcess returns the single Java process of a running node. It matches the properties file, or
+// else the unit or container.
+func (o *Observer) findProcess(ctx context.Context, n config.Node, inspector processInspector, c *containerID, now time.Time) *remote.Process {
+	if p, err := inspector.Find(ctx, n.StartedWith()); err == nil {
 		return &p
 	}
-	var own func(name string) bool
+	var isNodeGroup func(name string) bool
 	if unit, ok := n.Unit(); ok {
-		own = func(name string) bool { return name == unit }
+		isNodeGroup = func(name string) bool { return name == unit }
 	} else if m, ok := n.Manager(); ok && m.Kind == "docker" {
-		if now.Sub(c.asked) >= recheckInterval {
-			*c = containerID{o.idOf(ctx, n, m), now}
+		if now.Sub(c.queriedAt) >= recheckInterval {
+			*c = containerID{o.queryContainerID(ctx, n, m), now}
 		}
-		own = func(name string) bool { return c.id != "" && strings.Contains(name, c.id) }
+		isNodeGroup = func(name string) bool { return c.id != "" && strings.Contains(name, c.id) }
 	} else {
 		return nil
 	}
-	java, err := seen.Java(ctx)
+	java, err := inspector.Java(ctx)
 	if err != nil {
 		return nil
 	}
-	if found := java.Under(own); len(found) == 1 {
+	if found := java.Under(isNodeGroup); len(found) == 1 {
 		return &found[0]
 	}
 	return nil
@@ -92,13 +93,13 @@ func (o *Observer) processOf(ctx context.Context, n config.Node, seen processes,
 
 var fullContainerID = regexp.MustCompile(`^[0-9a-f]{64}$`)
 
-// idOf asks for a container's id; empty where the manager does not say.
-func (o *Observer) idOf(ctx context.Context, n config.Node, m config.Manager) string {
-	machine, err := o.machine(n)
+// queryContainerID returns the full ID of a container, or "" if the query fails.
+func (o *Observer) queryContainerID(ctx context.Context, n config.Node, m config.Manager) string {
+	host, err := o.machine(n)
 	if err != nil {
 		return ""
 	}
-	r, err := machine.Run(ctx, m.Command("inspect", "--type", "container", "--format", "{{.Id}}", "--", m.Unit))
+	r, err := host.Run(ctx, m.Command("inspect", "--type", "container", "--format", "{{.Id}}", "--", m.Unit))
 	id := strings.TrimSpace(r.Output())
 	if err != nil || r.Exit != 0 || !fullContainerID.MatchString(id) {
 		return ""

@@ -12,43 +12,43 @@ import (
 	"migrator/internal/remote"
 )
 
-// watchful is a machine that tells whether a process lives.
-type watchful struct {
+// inspectableHost is a host that reports whether a process is alive.
+type inspectableHost struct {
 	counting
 	found, lives *atomic.Bool
 }
 
-func (w watchful) Find(context.Context, string) (remote.Process, error) {
+func (w inspectableHost) Find(context.Context, string) (remote.Process, error) {
 	if !w.found.Load() {
 		return remote.Process{}, errors.New("no process shows")
 	}
 	return remote.Process{}, nil
 }
 
-func (w watchful) Lives(context.Context, remote.Process) bool { return w.lives.Load() }
+func (w inspectableHost) Lives(context.Context, remote.Process) bool { return w.lives.Load() }
 
-func (w watchful) Java(context.Context) (remote.Java, error) {
+func (w inspectableHost) Java(context.Context) (remote.Java, error) {
 	return remote.Java{}, errors.New("processes are hidden")
 }
 
-func TestTheRunningCommandRestsWhileItsAnswerIsKnownOtherwise(t *testing.T) {
+func TestRunningFact_IsCachedWhileIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var runs atomic.Int32
 		var found, lives atomic.Bool
 		s := healthy()
 		s.nodes.open = func(config.Access) (remote.Node, error) {
-			return watchful{counting{machine{}, &runs}, &found, &lives}, nil
+			return inspectableHost{counting{machine{}, &runs}, &found, &lives}, nil
 		}
 		m := threeAndThree()
 		m.Nodes, m.Gates.MaxFactAge = m.Nodes[:1], 15*time.Second
 		o := newObserver(m, Deps{}, s)
-		// rounds are a minute of polls; how often did the command run, and how old was an answer at most?
-		rounds := func(want Want) (commands int32, oldest time.Duration) {
+		// pollForMinute returns the number of commands and the maximum age of a result.
+		pollForMinute := func(want Want) (commands int32, oldest time.Duration) {
 			runs.Store(0)
 			for range 30 {
 				f := o.Round(t.Context(), want).Running[1]
-				if yes, known := f.Get(); !yes || !known {
-					t.Errorf("running %t, known %t", yes, known)
+				if running, known := f.Get(); !running || !known {
+					t.Errorf("running %t, known %t", running, known)
 				}
 				oldest = max(oldest, time.Since(f.Begun()))
 				time.Sleep(2 * time.Second)
@@ -59,7 +59,7 @@ func TestTheRunningCommandRestsWhileItsAnswerIsKnownOtherwise(t *testing.T) {
 			name         string
 			found, lives bool
 			want         Want
-			most         int32
+			maxCommands  int32
 			oldest       time.Duration
 		}{
 			{"a step is open", true, true, Want{}, 30, 0},
@@ -70,8 +70,8 @@ func TestTheRunningCommandRestsWhileItsAnswerIsKnownOtherwise(t *testing.T) {
 			found.Store(tt.found)
 			lives.Store(tt.lives)
 			time.Sleep(time.Minute)
-			if n, oldest := rounds(tt.want); n > tt.most || oldest > tt.oldest || !tt.lives && tt.found && n < tt.most {
-				t.Errorf("%s: %d commands in 30 rounds and answers %s old, want %d and %s", tt.name, n, oldest, tt.most, tt.oldest)
+			if n, oldest := pollForMinute(tt.want); n > tt.maxCommands || oldest > tt.oldest || !tt.lives && tt.found && n < tt.maxCommands {
+				t.Errorf("%s: %d commands in 30 rounds and answers %s old, want %d and %s", tt.name, n, oldest, tt.maxCommands, tt.oldest)
 			}
 		}
 		closed(t, o)

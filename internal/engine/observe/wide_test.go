@@ -15,13 +15,13 @@ import (
 	"migrator/internal/kafka/kafkaread"
 )
 
-// distant brokers are healthy, and each of their answers takes 60 ms.
-func distant(t *testing.T, brokers int) *kfake.Cluster {
+// newHighLatencyCluster starts healthy brokers that delay each response by 60 ms.
+func newHighLatencyCluster(t *testing.T, brokers int) *kfake.Cluster {
 	t.Helper()
 	c, err := kfake.NewCluster(kfake.NumBrokers(brokers), kfake.ClusterID("abc"), kfake.SeedTopics(3, "orders"),
 		kfake.ListenFn(func(network, address string) (net.Listener, error) {
 			l, err := net.Listen(network, address)
-			return farListener{l}, err
+			return delayedListener{l}, err
 		}))
 	if err != nil {
 		t.Fatal(err)
@@ -30,26 +30,26 @@ func distant(t *testing.T, brokers int) *kfake.Cluster {
 	return c
 }
 
-type farListener struct{ net.Listener }
+type delayedListener struct{ net.Listener }
 
-func (l farListener) Accept() (net.Conn, error) {
+func (l delayedListener) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
-	return farConn{c}, err
+	return delayedConn{c}, err
 }
 
-type farConn struct{ net.Conn }
+type delayedConn struct{ net.Conn }
 
-func (c farConn) Write(answer []byte) (int, error) {
+func (c delayedConn) Write(response []byte) (int, error) {
 	time.Sleep(60 * time.Millisecond)
-	return c.Conn.Write(answer)
+	return c.Conn.Write(response)
 }
 
-// Of 60 brokers, each once got a sixtieth of a question's time as soon as their
-// addresses were known: from the second round on nobody answered soon enough.
-func TestEveryRoundKnowsEveryBrokerOfALargeDistantCluster(t *testing.T) {
+// The request timeout must not be divided among all known brokers. With 60 brokers, every request
+// would time out from the second poll on.
+func TestPoll_ReachesAllBrokersOfLargeHighLatencyCluster(t *testing.T) {
 	for _, brokers := range []int{60, 300} {
 		t.Run(fmt.Sprint(brokers), func(t *testing.T) {
-			c := distant(t, brokers)
+			c := newHighLatencyCluster(t, brokers)
 			reader, err := kafkaread.OpenBrokers(c.ListenAddrs()[:3])
 			if err != nil {
 				t.Fatal(err)

@@ -53,7 +53,7 @@ func restartsAtOnce(brokers int) func(status.Status) bool {
 func TestAdaptive_DoublesUpToTheMaximumAndRestartsEachBrokerOnce(t *testing.T) {
 	withAdaptiveRoll(t, func(h *healing) {
 		before := h.c.Starts()
-		h.reachQuietly(offers("hybrid"))
+		h.reachQuietly(isOffered("hybrid"))
 		sizes := h.batchSizes(cluster.ZKMigrating)
 		if !slices.Equal(sizes[:3], []int{1, 2, 4}) || slices.Max(sizes) != 4 || sizes[len(sizes)-1] != 1 {
 			h.t.Errorf("batch sizes: %v", sizes)
@@ -73,7 +73,7 @@ func TestAdaptive_HalvesWhenClientsSlowDownAndSaysWhy(t *testing.T) {
 		h.reachQuietly(func(s status.Status) bool {
 			return strings.Contains(s.Story.Why, "limited to 2, because the produce latency")
 		})
-		h.reachQuietly(offers("hybrid"))
+		h.reachQuietly(isOffered("hybrid"))
 		sizes := h.batchSizes(cluster.ZKMigrating)
 		for i, size := range sizes[1:] {
 			if sizes[i] > 2 && size > sizes[i]/2 {
@@ -123,11 +123,11 @@ func failsBeforeItsBatch(t *testing.T, distance int32) {
 
 func TestAdaptive_ARevertBeginsEachRollingRestartWithOneBroker(t *testing.T) {
 	withAdaptiveRoll(t, func(h *healing) {
-		s := h.reach(offers("dual-write"))
+		s := h.reach(isOffered("dual-write"))
 		if err := turnBack(h.t.Context(), h.m, s.Name, cluster.Initial); err != nil {
 			h.t.Fatal(err)
 		}
-		h.reach(offers("initial"))
+		h.reach(isOffered("initial"))
 		if sizes := h.batchSizes(cluster.ZK); sizes[0] != 1 || slices.Max(sizes) != 4 || h.c.LeaderShare() != 1 {
 			h.t.Errorf("batch sizes: %v; leader share: %.2f", sizes, h.c.LeaderShare())
 		}
@@ -142,11 +142,11 @@ func TestAdaptive_ARevertBringsBackAWholeBatchThatExited(t *testing.T) {
 				for _, id := range batch {
 					h.c.DieAfterStart(id, 1, time.Second, "No space left on device")
 				}
-				s := h.reach(stands(status.Blocked))
+				s := h.reach(hasRunStatus(status.Blocked))
 				if err := turnBack(h.t.Context(), h.m, s.Name, cluster.Initial); err != nil {
 					h.t.Fatal(err)
 				}
-				h.reach(offers("initial"))
+				h.reach(isOffered("initial"))
 				if serving := h.c.Serving(); len(slices.DeleteFunc(batch, func(id int32) bool { return slices.Contains(serving, id) })) > 0 {
 					h.t.Errorf("only %v serve", serving)
 				}
@@ -162,12 +162,12 @@ func TestAdaptive_BrokersRestartAloneWhileEachStopDelaysClients(t *testing.T) {
 		o.Topics = append(o.Topics, simcluster.Topic{Name: fmt.Sprint("topic-", i), Partitions: 9, Replicas: 3, MinISR: 2})
 	}
 	simulate(t, o, func(h *healing) {
-		for _, step := range h.reach(offers("hybrid")).Plan.Steps {
+		for _, step := range h.reach(isOffered("hybrid")).Plan.Steps {
 			if step.ExpectedBatch > 1 {
 				h.t.Errorf("the plan expects %d brokers in step %s", step.ExpectedBatch, step.ID)
 			}
 		}
-		h.reach(offers("dual-write"))
+		h.reach(isOffered("dual-write"))
 		if load, hybrid := h.batchSizes(cluster.ZKMigrating), h.batchSizes(cluster.KRaft); slices.Max(load) != 2 || slices.Max(hybrid) != 1 {
 			h.t.Errorf("batch sizes: %v in load, %v in hybrid", load, hybrid)
 		}
@@ -181,7 +181,7 @@ func TestLeaders_ARevertReturnsThoseThatItsPredecessorDisplaced(t *testing.T) {
 		if err := turnBack(h.t.Context(), h.m, s.Name, cluster.Initial); err != nil {
 			h.t.Fatal(err)
 		}
-		if h.reach(offers("initial")); h.c.LeaderShare() != 1 {
+		if h.reach(isOffered("initial")); h.c.LeaderShare() != 1 {
 			h.t.Errorf("a broker leads %.2f times its share", h.c.LeaderShare())
 		}
 	})
@@ -216,7 +216,7 @@ func TestLeaders_DoNotMoveWhileZooKeeperModeBrokersWouldNotLearnOfIt(t *testing.
 	t.Parallel()
 	simulate(t, simcluster.Options{Seed: 1, Roll: config.Roll{Batch: "node", WarmUp: 30 * time.Second},
 		Size: facts.ZKSize{Users: 20_000, Read: time.Millisecond, Write: 2 * time.Millisecond}}, func(h *healing) {
-		h.reach(offers("hybrid"))
+		h.reach(isOffered("hybrid"))
 		h.reach(func(s status.Status) bool { return strings.Contains(s.Story.Why, "warms up") })
 		effects := len(h.c.Effects())
 		h.c.ImpairSync(1, simcluster.SyncHangs)
@@ -232,7 +232,7 @@ func TestAdaptive_ALowerMaximumAppliesToTheRunningPlan(t *testing.T) {
 	withAdaptiveRoll(t, func(h *healing) {
 		h.reach(restartsAtOnce(1))
 		h.restartWith(func(m *config.Migration) { m.Roll.MaxNodes = 2 })
-		h.reach(offers("hybrid"))
+		h.reach(isOffered("hybrid"))
 		if sizes := h.batchSizes(cluster.ZKMigrating); slices.Max(sizes) != 2 {
 			h.t.Errorf("batch sizes: %v", sizes)
 		}
@@ -242,7 +242,7 @@ func TestAdaptive_ALowerMaximumAppliesToTheRunningPlan(t *testing.T) {
 func TestAdaptive_RetryStartsABrokerThatExitedBeforeItsAfterNodeHook(t *testing.T) {
 	withAdaptiveRoll(t, func(h *healing) {
 		h.c.DieAfterStart(h.reach(restartsAtOnce(2)).Step.Batch[1], 1, time.Second, "No space left on device")
-		h.reach(stands(status.Blocked))
+		h.reach(hasRunStatus(status.Blocked))
 		if err := h.m.Do(h.t.Context(), orchestrate.Command{Verb: orchestrate.Retry}); err != nil {
 			h.t.Fatal(err)
 		}
@@ -259,7 +259,7 @@ func TestAdaptive_AnUpgradeRestartsControllersAndOnlyReplicasAlone(t *testing.T)
 	o := simcluster.Options{Seed: 1, From: "3.7.2", Brokers: 9, Roll: config.Roll{Batch: config.Adaptive},
 		Topics: []simcluster.Topic{{Name: "scratch", Partitions: 2, Replicas: 1, MinISR: 1}}}
 	simulate(t, o, func(h *healing) {
-		h.reach(stands(status.Finished))
+		h.reach(hasRunStatus(status.Finished))
 		together := 0
 		for _, s := range packOf(h.t, h.c, h.store).Steps {
 			if s.Kind != plan.Roll || len(s.Batch) == 1 {
@@ -299,7 +299,7 @@ func TestAdaptive_ThreeHundredBrokersAgainstOneAtATime(t *testing.T) {
 			h.restartWith(func(m *config.Migration) { m.Gates.StepTimeout = 15 * time.Minute })
 			h.reach(restartsAtOnce(1))
 			begun := time.Now()
-			done, last := h.attend(48*time.Hour, offers("hybrid"), func(status.Status) deed {
+			done, last := h.attend(48*time.Hour, isOffered("hybrid"), func(status.Status) deed {
 				share = max(share, h.c.LeaderShare())
 				return nil
 			})

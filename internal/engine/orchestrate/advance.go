@@ -16,21 +16,21 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// wait answers what can be answered at once and keeps the rest for the next
-// fresh snapshot.
+// wait responds to a request immediately if possible, and otherwise queues it for the next
+// snapshot.
 func (c *commander) wait(r request) {
-	if err, done := c.early(r); done {
+	if err, done := c.handleImmediately(r); done {
 		c.answer(r, err)
 		return
 	}
 	c.pending = append(c.pending, waiting{r, c.deps.Now()})
-	c.poll.effect()    // every machine is looked at: a person answers for what they see now
-	c.poll.soon = true // a way back wants to see more than what is asked for all the time
+	c.poll.effect()    // poll every host, because the operator approves the current state
+	c.poll.soon = true // a revert needs more facts than a regular poll collects
 }
 
-// early handles what needs no fresh snapshot.
-func (c *commander) early(r request) (error, bool) {
-	if c.rec.state.Finished && !(c.rec.state.Onward && r.Verb == Revert) { // who skipped the features can still go back to 3.9
+// handleImmediately handles a request that needs no fresh snapshot, and reports whether it did.
+func (c *commander) handleImmediately(r request) (error, bool) {
+	if c.rec.state.Finished && !(c.rec.state.Onward && r.Verb == Revert) { // a revert to 3.9 remains possible if the features were skipped
 		return refuse("finished", 3, "the migration is finished"), true
 	}
 	if r.Confirm != "" && r.Confirm != c.cfg.Name {
@@ -49,7 +49,7 @@ func (c *commander) early(r request) (error, bool) {
 		return c.skip(r), true
 	}
 	if r.Verb == Advance && r.Accept == "" && r.Digest == "" {
-		return refuse("no-digest", 4, "an approval must include the digest of the reviewed plan: %s", c.offered()), true
+		return refuse("no-digest", 4, "an approval must include the digest of the reviewed plan: %s", c.describeOffer()), true
 	}
 	run := c.rec.state.Run
 	if run == nil {
@@ -73,7 +73,7 @@ func (c *commander) early(r request) (error, bool) {
 	return refuse("plan-runs", 3, "the plan %s (digest %s) is running: %s", run.Plan.Goal(), short(run.Plan.Digest), c.run.decision.Why), true
 }
 
-func (c *commander) offered() string {
+func (c *commander) describeOffer() string {
 	if c.eval.offer.built == nil || c.run.decision.Verb != phases.Ask {
 		return "no plan is ready for approval: " + c.run.decision.Why
 	}
@@ -82,8 +82,8 @@ func (c *commander) offered() string {
 
 func short(digest string) string { return digest[:min(len(digest), 12)] }
 
-// answerPending goes through commands whose fresh snapshot has come; it says
-// whether any changed the state.
+// answerPending handles the queued commands whose snapshot has arrived. It reports whether any of
+// them changed the state.
 func (c *commander) answerPending() bool {
 	before := c.rec.state.Seq
 	left := c.pending[:0]
@@ -92,8 +92,8 @@ func (c *commander) answerPending() bool {
 			left = append(left, w)
 			continue
 		}
-		err, again := c.fresh(w)
-		if again && c.deps.Now().Sub(w.since) < patience(c.cfg.Gates.PollInterval, c.cfg.Gates.GoodPolls) {
+		err, again := c.handleWithSnapshot(w)
+		if again && c.deps.Now().Sub(w.since) < settleTimeout(c.cfg.Gates.PollInterval, c.cfg.Gates.GoodPolls) {
 			left = append(left, w)
 			continue
 		}
@@ -105,15 +105,15 @@ func (c *commander) answerPending() bool {
 	return c.rec.state.Seq != before
 }
 
-// patience is how long an approval waits for gates that were only just
-// disturbed by a restart of the service.
-func patience(poll time.Duration, good int) time.Duration {
+// settleTimeout is how long an approval waits for the gates to collect enough good polls after a
+// restart of the service.
+func settleTimeout(poll time.Duration, good int) time.Duration {
 	return time.Duration(good+2)*poll + 5*time.Second
 }
 
-// fresh carries out an approval on a snapshot taken after it was asked for.
-// again: the gates pass but not often enough yet.
-func (c *commander) fresh(w waiting) (err error, again bool) {
+// handleWithSnapshot executes a command against a snapshot that was taken after the command
+// arrived. again requests a retry, for example if the gates pass but need more good polls.
+func (c *commander) handleWithSnapshot(w waiting) (err error, again bool) {
 	if err := c.refuseWithoutLock(w.Verb); err != nil {
 		return err, false
 	}
@@ -160,39 +160,39 @@ func (c *commander) fresh(w waiting) (err error, again bool) {
 		}
 		return refuse("plan-runs", 3, "the plan %s is running", c.rec.state.Run.Plan.Goal()), false
 	}
-	if d := c.unheld(); d.Verb != phases.Ask {
-		settling := d.Verb == phases.Wait && c.eval.settling()
+	if d := c.decideWithoutHolds(); d.Verb != phases.Ask {
+		settling := d.Verb == phases.Wait && c.eval.isSettling()
 		return refuse("gates", 3, "rejected: %s", cmp.Or(d.Why, "no plan is ready for approval; check the status and try again")), settling
 	}
 	p := c.eval.offer.built.Plan
-	row, _ := catalog.Named(p.Called())
-	if err := c.requireApprover(w.request, row.Confirm); err != nil {
+	spec, _ := catalog.Named(p.Called())
+	if err := c.requireApprover(w.request, spec.Confirm); err != nil {
 		return err, false
 	}
 	switch {
 	case w.Digest != p.Digest:
 		return refuse("stale-digest", 4, "digest %s is outdated: plan %s now has digest %s; review the plan again", short(w.Digest), p.Goal(), p.Digest), false
-	case row.Confirm && w.Confirm != c.cfg.Name:
+	case spec.Confirm && w.Confirm != c.cfg.Name:
 		return refuse("confirm", 3, p.Called()+" cannot be reverted: confirm it with the name of the migration (--confirm %s)", c.cfg.Name), false
 	}
 	notAfter, err := c.checkStart(w.request, p)
 	if err != nil {
 		return err, false
 	}
-	if row.Confirm {
+	if spec.Confirm {
 		if err := c.checkTwoApprovers(w.request, p); err != nil {
 			return err, false
 		}
-		if half, err := c.recordFirstApproval(w.request, p); half || err != nil {
+		if needsSecond, err := c.recordFirstApproval(w.request, p); needsSecond || err != nil {
 			return err, false
 		}
 	}
 	return c.startOrSchedule(w.request, c.eval.offer.built, notAfter), false
 }
 
-// unheld is what would be decided without the pause or block that an approval
-// lifts. What the facts themselves hold back is still held back.
-func (c *commander) unheld() phases.Decision {
+// decideWithoutHolds returns the decision without the pause or block that an approval lifts.
+// Conditions that follow from the facts still apply.
+func (c *commander) decideWithoutHolds() phases.Decision {
 	if !c.rec.state.Paused && c.rec.state.Blocked == nil && c.run.hold == nil {
 		return c.run.decision
 	}
@@ -201,8 +201,8 @@ func (c *commander) unheld() phases.Decision {
 	return phases.Decide(s, c.run.situation(), c.deps.Now())
 }
 
-// settling: every gate of the offered plan passes, only not often enough yet.
-func (e *evaluator) settling() bool {
+// isSettling reports whether all gates of the offered plan pass but need more good polls.
+func (e *evaluator) isSettling() bool {
 	next, ok := phases.Offered(e.Course.Plans(), e.rec.state, e.Judgement, e.cfg.Soak(cluster.Load))
 	if !ok {
 		return e.Judgement.Set(phases.DoneKey(e.rec.state.Phase)).Passing
@@ -210,7 +210,8 @@ func (e *evaluator) settling() bool {
 	return e.Judgement.Set(phases.EnterKey(next.Name)).Passing || e.Judgement.Set(phases.DoneKey(e.rec.state.Phase)).Passing
 }
 
-// accept records a person's word for exactly what an availability gate names now.
+// accept records an operator's override of an availability gate, limited to the subjects that are
+// failing now.
 func (c *commander) accept(r request) error {
 	if n, ok := c.eval.nodeNamed(r.Accept); ok {
 		return c.acceptLost(r, n)
@@ -231,7 +232,7 @@ func (c *commander) accept(r request) error {
 	return c.note(r, record.KindAccepted, record.Body{Accepted: &record.Accepted{Gate: r.Accept, Subjects: v.Subjects, Reason: r.Reason, Lost: c.eval.goneOf(v.Subjects)}})
 }
 
-// startDrill runs one more drill while the cluster rests in dual-write.
+// startDrill runs an additional drill while the cluster is idle in dual-write.
 func (c *commander) startDrill(r request) error {
 	if c.rec.state.Phase != cluster.DualWrite || c.rec.state.Run != nil || c.rec.state.Blocked != nil {
 		return refuse("not-now", 3, "a drill can run only in phase dual-write while no plan is running: %s", c.run.decision.Why)

@@ -15,34 +15,34 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// The replicas of broker 3 do not catch up for a long time. The brokers that share
-// partitions with it wait; those that do not waited too, since broker 1 was first.
-func TestBrokersThatASlowReplicaDoesNotConcernGoFirst(t *testing.T) {
+// The replicas of broker 3 stay out of the ISR. Only the brokers that share partitions with it must
+// wait, even though one of them, broker 1, is first in the plan.
+func TestRoll_RestartsBrokersUnaffectedBySlowReplicaFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := simcluster.New(simcluster.Options{Seed: 1, Brokers: 9, Topics: []simcluster.Topic{{Name: "orders", Partitions: 9, Replicas: 3, MinISR: 2}}}), simcluster.NewStore()
 		r := begin(t, c, s, afterEntry, nil)
 		defer r.end()
 		r.forth(turn{offered: cluster.Load})
 		c.Lag(3, true)
-		told := false
+		reported := false
 		ok, last := r.attend(30*time.Minute, func(st status.Status) bool {
 			return strings.Contains(st.Detail, "no other batch can be restarted in the meantime")
 		}, func(st status.Status) deed {
-			told = told || strings.Contains(st.Detail, "restart broker 5") && strings.Contains(st.Detail, "broker 1 waits: isr-without-batch fail: ") && strings.HasSuffix(st.Detail, "; broker 5 is restarted first")
+			reported = reported || strings.Contains(st.Detail, "restart broker 5") && strings.Contains(st.Detail, "broker 1 waits: isr-without-batch fail: ") && strings.HasSuffix(st.Detail, "; broker 5 is restarted first")
 			return r.onward(st)
 		})
-		if !ok || !told {
-			t.Errorf("%s %q; said who waits and who goes: %t", last.RunStatus, last.Detail, told)
+		if !ok || !reported {
+			t.Errorf("%s %q; said who waits and who goes: %t", last.RunStatus, last.Detail, reported)
 		}
-		if diff := cmp.Diff([]int32{5, 6, 7, 8, 9}, rolled(t, s)); diff != "" {
+		if diff := cmp.Diff([]int32{5, 6, 7, 8, 9}, restartedBrokers(t, s)); diff != "" {
 			t.Errorf("restarted while broker 3 is behind (-want +got):\n%s", diff)
 		}
 		c.Lag(3, false)
 		ok, last = r.forth(turn{offered: cluster.Hybrid})
-		if broken := c.Violations(); !ok || len(broken) > 0 {
-			t.Errorf("%s %q, rules broken: %v", last.RunStatus, last.Detail, broken)
+		if violations := c.Violations(); !ok || len(violations) > 0 {
+			t.Errorf("%s %q, rules broken: %v", last.RunStatus, last.Detail, violations)
 		}
-		all := rolled(t, s)
+		all := restartedBrokers(t, s)
 		slices.Sort(all)
 		if diff := cmp.Diff([]int32{1, 2, 3, 4, 5, 6, 7, 8, 9}, all); diff != "" {
 			t.Errorf("restarted in the end (-want +got):\n%s", diff)
@@ -50,8 +50,8 @@ func TestBrokersThatASlowReplicaDoesNotConcernGoFirst(t *testing.T) {
 	})
 }
 
-// rolled are the brokers in the order in which the journal says that their steps began.
-func rolled(t *testing.T, s *simcluster.Store) []int32 {
+// restartedBrokers returns the brokers in the order in which their steps started in the journal.
+func restartedBrokers(t *testing.T, s *simcluster.Store) []int32 {
 	t.Helper()
 	entries, err := s.Read()
 	if err != nil {

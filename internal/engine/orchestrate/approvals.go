@@ -8,10 +8,10 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// requireApprover refuses an operator what cannot be taken back, and a way back.
-func (c *commander) requireApprover(r request, grave bool) error {
+// requireApprover requires the approver role for an irreversible plan or a revert.
+func (c *commander) requireApprover(r request, restricted bool) error {
 	switch {
-	case !grave:
+	case !restricted:
 		return nil
 	case r.Role == "" && c.cfg.Approvals > 1:
 		return refuse("role", 3, "%s requires two approvers (approvals: 2), and this token does not identify a user: approve with your personal token", c.cfg.Name)
@@ -21,33 +21,33 @@ func (c *commander) requireApprover(r request, grave bool) error {
 	return refuse("role", 3, "%s has the role %s, but only an approver can approve an irreversible plan or a revert", r.Actor, r.Role)
 }
 
-// recordFirstApproval journals the first of two approvals. The plan may start when it answers
-// false: one is enough, or somebody else gave the first for this very digest.
+// recordFirstApproval journals the first of two approvals. It returns false if the plan may start:
+// either one approval is enough, or another user has approved the same digest.
 func (c *commander) recordFirstApproval(r request, p plan.Plan) (bool, error) {
 	if c.cfg.Approvals < 2 {
 		return false, nil
 	}
 	first := c.rec.state.Agreed
 	if first != nil && first.Digest == p.Digest {
-		return strings.EqualFold(first.By, r.Actor), nil // a provider may write a name otherwise than the users' file
+		return strings.EqualFold(first.By, r.Actor), nil // an identity provider and the users file may differ in letter case
 	}
 	return true, c.note(r, record.KindAgreed, record.Body{Agreed: &record.Agreed{Plan: p.Called(), Phase: p.Phase, Revert: p.Revert, Digest: p.Digest}})
 }
 
-// expireApproval takes the first approval of a plan back that has changed since.
+// expireApproval cancels the first approval of a plan that has changed since.
 func (j *recorder) expireApproval(p plan.Plan) bool {
 	first := j.state.Agreed
 	if first == nil || first.Revert != p.Revert || first.Phase != p.Phase || first.Digest == p.Digest {
 		return false
 	}
-	// The request was to go back: its lapse must not set the migration moving forward.
+	// The expiry of a revert approval must not let the migration move forward.
 	if j.state.HeldForRevert() && (!j.state.Paused || j.state.FleetPause) && !j.state.Finished && !j.append(record.KindPaused, service, record.Body{}) {
 		return false
 	}
 	return j.append(record.KindLapsed, service, record.Body{Lapsed: &record.Lapsed{Digest: first.Digest, Now: p.Digest}})
 }
 
-// firstApproval is the approval that another person gave this plan before, if any.
+// firstApproval returns another user's earlier approval of this plan, or nil.
 func (j *recorder) firstApproval(p plan.Plan, by Command) *record.Agreement {
 	if first := j.state.Agreed; first != nil && first.Digest == p.Digest && !strings.EqualFold(first.By, by.Actor) {
 		return first

@@ -13,7 +13,7 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-func refusedAs(t *testing.T, err error, code string) *orchestrate.Refusal {
+func requireRefusal(t *testing.T, err error, code string) *orchestrate.Refusal {
 	t.Helper()
 	var r *orchestrate.Refusal
 	if !errors.As(err, &r) || r.Code != code {
@@ -22,8 +22,8 @@ func refusedAs(t *testing.T, err error, code string) *orchestrate.Refusal {
 	return r
 }
 
-// atFinalize is a migration whose last plan is offered.
-func atFinalize(t *testing.T, cfg func(*config.Migration)) (*run, *simcluster.Store, status.Status) {
+// runUntilFinalize runs a migration until the finalize plan is ready for approval.
+func runUntilFinalize(t *testing.T, cfg func(*config.Migration)) (*run, *simcluster.Store, status.Status) {
 	t.Helper()
 	c, s := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
 	m := c.Migration()
@@ -39,17 +39,17 @@ func atFinalize(t *testing.T, cfg func(*config.Migration)) (*run, *simcluster.St
 	return r, s, last
 }
 
-func TestAnOperatorApprovesNeitherFinalizeNorAWayBack(t *testing.T) {
+func TestApproval_OperatorCannotApproveFinalizeOrRevert(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, _, s := atFinalize(t, nil)
+		r, _, s := runUntilFinalize(t, nil)
 		defer r.end()
 		as := func(role config.Role, c orchestrate.Command) error {
 			c.Actor, c.Role, c.Confirm = "otto", role, s.Name
 			return r.m.Do(t.Context(), c)
 		}
-		refusedAs(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Advance, Digest: s.Plan.Digest}), "role")
-		back := refusedAs(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load}), "no-digest")
-		refusedAs(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load, Digest: back.Plan.Digest}), "role")
+		requireRefusal(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Advance, Digest: s.Plan.Digest}), "role")
+		revert := requireRefusal(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load}), "no-digest")
+		requireRefusal(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load, Digest: revert.Plan.Digest}), "role")
 		if now := r.m.Status(); now.RunStatus != status.NeedsApproval {
 			t.Fatalf("something was started: %s", now.Headline)
 		}
@@ -59,26 +59,26 @@ func TestAnOperatorApprovesNeitherFinalizeNorAWayBack(t *testing.T) {
 	})
 }
 
-func two(m *config.Migration) {
+func withTwoApprovals(m *config.Migration) {
 	m.Approvals, m.Approvers = 2, []string{"ann", "bob", "carol"}
 }
 
-// says is a command of an approver.
-func says(t *testing.T, r *run, name string, c orchestrate.Command) error {
+// doAsApprover sends a command as the named approver.
+func doAsApprover(t *testing.T, r *run, name string, c orchestrate.Command) error {
 	t.Helper()
 	c.Actor, c.From, c.Role, c.Confirm = name, "10.0.0.7", config.Approver, r.m.Status().Name
 	return r.m.Do(t.Context(), c)
 }
 
-func TestFinalizeWaitsForTwoDifferentPeople(t *testing.T) {
+func TestApproval_FinalizeRequiresTwoUsers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, s, last := atFinalize(t, two)
+		r, s, last := runUntilFinalize(t, withTwoApprovals)
 		defer r.end()
 		approve := orchestrate.Command{Verb: orchestrate.Advance, Digest: last.Plan.Digest}
-		nobody := r.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Advance, Actor: "MIGRATOR_TOKEN", Digest: last.Plan.Digest, Confirm: last.Name})
-		refusedAs(t, nobody, "role")
-		for _, ann := range []string{"ann", "ann", "Ann"} { // the same person counts once
-			if err := says(t, r, ann, approve); err != nil {
+		anonymousErr := r.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Advance, Actor: "MIGRATOR_TOKEN", Digest: last.Plan.Digest, Confirm: last.Name})
+		requireRefusal(t, anonymousErr, "role")
+		for _, ann := range []string{"ann", "ann", "Ann"} { // the same user counts once
+			if err := doAsApprover(t, r, ann, approve); err != nil {
 				t.Fatal(err)
 			}
 			now := r.m.Status()
@@ -86,11 +86,11 @@ func TestFinalizeWaitsForTwoDifferentPeople(t *testing.T) {
 				t.Fatalf("after ann: %s, approvals %+v", now.RunStatus, now.Approvals)
 			}
 		}
-		// The first approval outlives the service.
+		// The first approval survives a restart of the service.
 		if first := fold(t, s).Agreed; first == nil || first.By != "ann" || first.From != "10.0.0.7" {
 			t.Fatalf("the journal tells of %+v", first)
 		}
-		if err := says(t, r, "bob", approve); err != nil {
+		if err := doAsApprover(t, r, "bob", approve); err != nil {
 			t.Fatal(err)
 		}
 		if now := r.m.Status(); now.RunStatus != status.Executing || now.Plan.Phase != cluster.Finalize || now.Approvals != nil {
@@ -102,19 +102,19 @@ func TestFinalizeWaitsForTwoDifferentPeople(t *testing.T) {
 	})
 }
 
-func TestAWayBackWaitsForTwoDifferentPeople(t *testing.T) {
+func TestApproval_RevertRequiresTwoUsers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, _, _ := atFinalize(t, two)
+		r, _, _ := runUntilFinalize(t, withTwoApprovals)
 		defer r.end()
-		back := orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load}
-		back.Digest = refusedAs(t, says(t, r, "ann", back), "no-digest").Plan.Digest
-		if err := says(t, r, "ann", back); err != nil {
+		revert := orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load}
+		revert.Digest = requireRefusal(t, doAsApprover(t, r, "ann", revert), "no-digest").Plan.Digest
+		if err := doAsApprover(t, r, "ann", revert); err != nil {
 			t.Fatal(err)
 		}
 		if now := r.m.Status(); now.RunStatus != status.NeedsApproval || now.Approvals.Text() != "ann approved the revert to load; it still needs approval by bob or carol" {
 			t.Fatalf("after ann: %s, %+v", now.RunStatus, now.Approvals)
 		}
-		if err := says(t, r, "bob", back); err != nil {
+		if err := doAsApprover(t, r, "bob", revert); err != nil {
 			t.Fatal(err)
 		}
 		if now := r.m.Status(); now.RunStatus != status.Reverting {
@@ -123,29 +123,29 @@ func TestAWayBackWaitsForTwoDifferentPeople(t *testing.T) {
 	})
 }
 
-// Ann approved something else than what would start now.
-func TestAFirstApprovalLapsesWithItsDigest(t *testing.T) {
+// The plan changes after Ann has approved it.
+func TestApproval_ExpiresWhenDigestChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
 		cfg := c.Migration()
-		two(&cfg)
+		withTwoApprovals(&cfg)
 		r := beginWith(t, cfg, c, s, afterEntry, nil)
 		_, last := r.forth(turn{offered: cluster.Finalize})
 		approve := orchestrate.Command{Verb: orchestrate.Advance, Digest: last.Plan.Digest}
-		if err := says(t, r, "ann", approve); err != nil {
+		if err := doAsApprover(t, r, "ann", approve); err != nil {
 			t.Fatal(err)
 		}
 		r.end()
-		cfg.Gates.StepTimeout *= 2 // a limit of the plan, which its digest covers
+		cfg.Gates.StepTimeout *= 2 // the digest covers this timeout
 		r = beginWith(t, cfg, c, s, afterEntry, nil)
 		defer r.end()
 		ok, now := r.until(status.NeedsApproval, time.Minute)
 		if !ok || now.Plan.Digest == last.Plan.Digest || now.Approvals == nil || len(now.Approvals.Given) > 0 {
 			t.Fatalf("offered again %t, approvals %+v", ok, now.Approvals)
 		}
-		refusedAs(t, says(t, r, "bob", approve), "stale-digest")
+		requireRefusal(t, doAsApprover(t, r, "bob", approve), "stale-digest")
 		approve.Digest = now.Plan.Digest
-		if err := says(t, r, "bob", approve); err != nil {
+		if err := doAsApprover(t, r, "bob", approve); err != nil {
 			t.Fatal(err)
 		}
 		if now := r.m.Status(); now.RunStatus != status.NeedsApproval || !now.Approvals.By("bob") || now.Approvals.By("ann") {

@@ -9,8 +9,8 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// maxLed bounds the partitions whose elections are proven after a restart.
-const maxLed = 200
+// maxLeaderSamples limits the partitions whose leader elections are verified after a restart.
+const maxLeaderSamples = 200
 
 func (e *evaluator) baseline(batch []int32) gates.Baseline {
 	b := gates.Baseline{Czxid: map[int32]int64{}, Incarnation: map[int32]string{}, DeadChannels: map[int32][]string{}}
@@ -45,31 +45,31 @@ func (e *evaluator) baseline(batch []int32) gates.Baseline {
 		}
 	}
 	if partitions, ok := e.Snapshot.Partitions().Get(); ok {
-		b.Led = led(partitions, batch)
+		b.Led = sampleLedPartitions(partitions, batch)
 	}
 	return b
 }
 
-// led samples the partitions that the batch leads and another replica in sync
-// could take over, evenly over all of them.
-func led(partitions []facts.Partition, batch []int32) []gates.Led {
+// sampleLedPartitions returns an evenly spaced sample of the partitions that have their leader in
+// the batch and another in-sync replica.
+func sampleLedPartitions(partitions []facts.Partition, batch []int32) []gates.Led {
 	var all []gates.Led
 	for _, p := range partitions {
 		if p.HasLeader && len(p.ISR) > 1 && slices.Contains(batch, p.Leader) {
 			all = append(all, gates.Led{Topic: p.Topic, Partition: p.Partition, Node: p.Leader, Epoch: p.LeaderEpoch, TopicID: p.ID()})
 		}
 	}
-	if len(all) <= maxLed {
+	if len(all) <= maxLeaderSamples {
 		return all
 	}
-	out := make([]gates.Led, 0, maxLed)
-	for i := range maxLed {
-		out = append(out, all[i*len(all)/maxLed])
+	out := make([]gates.Led, 0, maxLeaderSamples)
+	for i := range maxLeaderSamples {
+		out = append(out, all[i*len(all)/maxLeaderSamples])
 	}
 	return out
 }
 
-// seenVerdicts is the evidence of one set as the journal keeps it.
+// seenVerdicts returns the verdicts of one gate set in their journal format.
 func (e *evaluator) seenVerdicts(key string) []record.Seen {
 	out := []record.Seen{}
 	for _, v := range e.Judgement.Verdicts {
@@ -80,10 +80,10 @@ func (e *evaluator) seenVerdicts(key string) []record.Seen {
 	return out
 }
 
-// dataBaseline is what was short, offline or not led by its preferred replica
-// before the plan: only what gets worse is held against it.
-func dataBaseline(s facts.Snapshot, revert bool) (short map[string]int, notPreferred []string) {
-	short, notPreferred = map[string]int{}, []string{}
+// dataBaseline returns the partitions that are under-replicated, offline or without their preferred
+// leader before a plan starts. Only regressions from this baseline count against the plan.
+func dataBaseline(s facts.Snapshot, revert bool) (underReplicated map[string]int, notPreferred []string) {
+	underReplicated, notPreferred = map[string]int{}, []string{}
 	// A crashed broker stays in the ISR until its session expires. A revert begins with that
 	// broker, so it must not wait for it to rejoin.
 	exited := func(id int32) bool {
@@ -98,13 +98,13 @@ func dataBaseline(s facts.Snapshot, revert bool) (short map[string]int, notPrefe
 		}
 		switch {
 		case !p.HasLeader:
-			short[name] = 0
+			underReplicated[name] = 0
 		case p.UnderReplicated():
-			short[name] = len(p.ISR)
+			underReplicated[name] = len(p.ISR)
 		}
 		if len(p.Replicas) > 0 && (!p.HasLeader || p.Leader != p.Replicas[0]) {
 			notPreferred = append(notPreferred, name)
 		}
 	}
-	return short, notPreferred
+	return underReplicated, notPreferred
 }

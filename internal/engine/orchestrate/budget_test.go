@@ -63,7 +63,7 @@ func TestBudget_TheLongestPollGapCompletesAMigrationQuietly(t *testing.T) {
 	t.Parallel()
 	// A poll that takes this long stands for the gap at 200,000 partitions, with even older facts.
 	simulate(t, simcluster.Options{Seed: 1, Reading: 9 * time.Second, Roll: config.Roll{RestartTime: 2 * time.Minute}}, func(h *healing) {
-		h.reachQuietly(stands(status.Finished))
+		h.reachQuietly(hasRunStatus(status.Finished))
 	})
 }
 
@@ -73,7 +73,7 @@ func TestBudget_ThePollGapDoesNotDelayTheStopOfABrokerThatWouldDeleteRecords(t *
 	o := simcluster.Options{Seed: 1, Topics: []simcluster.Topic{{Name: "orders", Partitions: 75_000, Replicas: 3, MinISR: 2}}} // 6 s between polls
 	simulate(t, o, func(h *healing) {
 		h.c.DropDynamic(h.reach(restartsAtOnce(1)).Step.Batch[0], cluster.ZKMigrating, 1)
-		h.reach(stands(status.Blocked))
+		h.reach(hasRunStatus(status.Blocked))
 		effects := h.c.Effects()
 		start, stop := effects[len(effects)-2], effects[len(effects)-1]
 		// The simulated broker logs the line 2 s after its start.

@@ -10,16 +10,16 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-const unreadable = `Encountered quorum controller fault: alterPartition: event failed with NumberFormatException (treated as UnknownServerException) at epoch 12 in 423 microseconds. Renouncing leadership and reverting to the last committed offset 812. java.lang.NumberFormatException: For input string: "many"`
+const numberFormatFault = `Encountered quorum controller fault: alterPartition: event failed with NumberFormatException (treated as UnknownServerException) at epoch 12 in 423 microseconds. Renouncing leadership and reverting to the last committed offset 812. java.lang.NumberFormatException: For input string: "many"`
 
-// A topic's setting that Java cannot read made one controller after the other
-// give up the lead, and the status spoke of the broker that waited for them.
-func TestAFaultOfControllersIsSaidBeforeTheBrokerThatWaits(t *testing.T) {
+// An unparsable topic config makes each active controller resign in turn. The status must report
+// that cause instead of the broker that is waiting for a controller.
+func TestStatus_ReportsControllerFaultBeforeWaitingBroker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := dies(t, func(*simcluster.Cluster) {})
 		defer d.r.end()
 		d.says("restart broker 2 in kraft mode")
-		d.c.FailLeaders(unreadable)
+		d.c.FailLeaders(numberFormatFault)
 		d.says("; waiting: no-controller-fault fail: controller 300")
 		st := d.r.m.Status()
 		if !strings.Contains(st.Detail, `For input string: \"many\"`) || strings.Contains(st.Detail, gates.CaughtUp) || !strings.Contains(st.Next, "a number that Kafka cannot parse") {

@@ -18,7 +18,7 @@ import (
 )
 
 // waysOn are the commands that a status offers, apart from retry.
-func (tr *trip) waysOn(s status.Status) map[string]func() error {
+func (tr *upgradeFixture) waysOn(s status.Status) map[string]func() error {
 	do := func(c orchestrate.Command) func() error { return func() error { return tr.m.Do(tr.t.Context(), c) } }
 	back := func(to cluster.Phase) func() error {
 		return func() error { return turnBack(tr.t.Context(), tr.m, "simulated", to) }
@@ -66,10 +66,10 @@ func TestBlocked_SomeOfferedCommandLeadsOn(t *testing.T) {
 		f := faults[name]
 		for _, command := range commands {
 			t.Run(name+", "+command, func(t *testing.T) {
-				travel(t, simcluster.Options{Route: f.route, Hooks: true}, nil, func(tr *trip) {
-					tr.to(offers(f.plan))
+				runUpgradeTest(t, simcluster.Options{Route: f.route, Hooks: true}, nil, func(tr *upgradeFixture) {
+					tr.advanceUntil(isOffered(f.plan))
 					f.inject(tr.c)
-					tr.to(stands(status.Blocked))
+					tr.advanceUntil(hasRunStatus(status.Blocked))
 					_, blocked := tr.until(status.Finished, time.Minute) // the proof needs a poll after the failure
 					ways := tr.waysOn(blocked)
 					if len(ways) == 0 {
@@ -82,7 +82,7 @@ func TestBlocked_SomeOfferedCommandLeadsOn(t *testing.T) {
 					if err := way(); err != nil {
 						tr.t.Fatalf("%s is offered, but refused: %v", command, err)
 					}
-					tr.to(func(s status.Status) bool {
+					tr.advanceUntil(func(s status.Status) bool {
 						return s.RunStatus == status.NeedsApproval || s.RunStatus == status.Finished
 					})
 					if !tr.c.Serves(2) || tr.c.Arrived().RequestsLogged {
@@ -95,26 +95,26 @@ func TestBlocked_SomeOfferedCommandLeadsOn(t *testing.T) {
 }
 
 func TestAbandon_IsRefusedOnceANodeHasChanged(t *testing.T) {
-	travel(t, simcluster.Options{From: "3.9.2"}, nil, func(tr *trip) {
+	runUpgradeTest(t, simcluster.Options{From: "3.9.2"}, nil, func(tr *upgradeFixture) {
 		abandon := func() error { return tr.m.Do(tr.t.Context(), orchestrate.Command{Verb: orchestrate.Abandon}) }
-		tr.to(offers("initial"))
-		tr.refused(abandon(), "no plan is running")
-		tr.halfWay("load")
-		tr.refused(abandon(), "has already changed the cluster")
+		tr.advanceUntil(isOffered("initial"))
+		tr.assertRejected(abandon(), "no plan is running")
+		tr.pauseAfterFirstBroker("load")
+		tr.assertRejected(abandon(), "has already changed the cluster")
 	})
 }
 
 func TestOldClients_HoldTheUpgradeUntilTheyAreAccepted(t *testing.T) {
-	travel(t, simcluster.Options{From: "3.9.2"}, nil, func(tr *trip) {
+	runUpgradeTest(t, simcluster.Options{From: "3.9.2"}, nil, func(tr *upgradeFixture) {
 		tr.c.SetOldClients("billing")
-		tr.to(func(s status.Status) bool {
+		tr.advanceUntil(func(s status.Status) bool {
 			return s.Story.Headline == "1 client uses requests that Kafka 4.x rejects."
 		})
 		if blocked, s := tr.until(status.Blocked, time.Hour); blocked || s.Story.Act == nil || s.Story.Act.Verb != "accept" {
 			tr.t.Fatalf("after an hour: %+v", s.Story)
 		}
-		tr.runs("3.9.2")
+		tr.assertVersions("3.9.2")
 		tr.do(orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.NoOldClients, Reason: "billing is being retired"})
-		tr.arrives()
+		tr.finishUpgrade()
 	})
 }

@@ -11,15 +11,15 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// 30 s after its start such a broker deletes records by its file, which the
-// simulator counts as a broken rule.
-func TestABrokerThatDropsItsDynamicSettingsIsStoppedAtOnce(t *testing.T) {
+// A broker that discards its dynamic configs applies the retention in its properties file 30 s
+// after startup. The simulator counts the deleted records as a violation.
+func TestDynamicConfigs_BrokerThatDropsThemIsStopped(t *testing.T) {
 	for mode, stops := range map[cluster.Mode]int{cluster.ZKMigrating: 2, cluster.KRaft: 3} {
-		t.Run(string(mode), func(t *testing.T) { dropsIn(t, mode, stops) })
+		t.Run(string(mode), func(t *testing.T) { testDroppedConfigs(t, mode, stops) })
 	}
 }
 
-func dropsIn(t *testing.T, mode cluster.Mode, stops int) {
+func testDroppedConfigs(t *testing.T, mode cluster.Mode, stops int) {
 	synctest.Test(t, func(t *testing.T) {
 		d := dies(t, func(c *simcluster.Cluster) { c.DropDynamic(2, mode, 1) })
 		defer d.r.end()
@@ -41,9 +41,9 @@ func dropsIn(t *testing.T, mode cluster.Mode, stops int) {
 	})
 }
 
-// A dynamic setting changed in the middle of the roll: what is left of the plan
-// would lose records, and is offered anew with the right files.
-func TestWhatAPlanWouldLoseIsOfferedAnew(t *testing.T) {
+// A dynamic config changes during the rolling restart. The remaining steps would delete records, so
+// the plan is offered again with corrected files.
+func TestDynamicConfigs_ChangeDuringRollRebuildsPlan(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := dies(t, func(*simcluster.Cluster) {})
 		defer d.r.end()
@@ -62,8 +62,8 @@ func TestWhatAPlanWouldLoseIsOfferedAnew(t *testing.T) {
 		}
 		d.retry()
 		ok, last := d.r.follow(30 * time.Minute)
-		if broken := d.c.Violations(); !ok || len(broken) > 0 {
-			t.Errorf("finished %t: %q; rules broken: %v\n%s", ok, last.Detail, broken, tail(d.s, 20))
+		if violations := d.c.Violations(); !ok || len(violations) > 0 {
+			t.Errorf("finished %t: %q; rules broken: %v\n%s", ok, last.Detail, violations, tail(d.s, 20))
 		}
 		for _, id := range []int32{1, 2, 3} {
 			if file, err := d.s.Get(d.c.End().Files[id]); err != nil || !strings.Contains(string(file), "log.retention.ms=-1\n") {

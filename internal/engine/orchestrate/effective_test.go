@@ -12,32 +12,33 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// keeps is a migration whose brokers keep records for ever by a dynamic setting.
-func keeps(t *testing.T, arrange func(*simcluster.Cluster)) *dying {
+// startWithUnlimitedRetention starts a migration whose brokers have unlimited retention as a
+// dynamic config.
+func startWithUnlimitedRetention(t *testing.T, arrange func(*simcluster.Cluster)) *dying {
 	return dies(t, func(c *simcluster.Cluster) {
 		c.SetDynamic("log.retention.ms", "-1")
 		arrange(c)
 	})
 }
 
-// stands follows until a gate fails, and wants no further broker to be touched.
-func (d *dying) stands(gate, says string) status.Gate {
+// awaitGateFailure runs the migration until a gate fails, and checks the gate's evidence.
+func (d *dying) awaitGateFailure(gate, want string) status.Gate {
 	d.t.Helper()
 	d.says(gate + " fail")
 	for _, g := range d.r.m.Status().Gates {
-		if g.Name == gate && strings.Contains(g.Evidence, says) {
+		if g.Name == gate && strings.Contains(g.Evidence, want) {
 			return g
 		}
 	}
-	d.t.Fatalf("no gate %s says %q:\n%s", gate, says, notPassing(d.r.m.Status()))
+	d.t.Fatalf("no gate %s says %q:\n%s", gate, want, notPassing(d.r.m.Status()))
 	return status.Gate{}
 }
 
-func TestARollStopsAtTheFirstBrokerThatLostASetting(t *testing.T) {
+func TestRoll_StopsAtFirstBrokerThatLostAConfig(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := keeps(t, func(c *simcluster.Cluster) { c.LoseSetting(1, "log.retention.ms") })
+		d := startWithUnlimitedRetention(t, func(c *simcluster.Cluster) { c.LoseSetting(1, "log.retention.ms") })
 		defer d.r.end()
-		g := d.stands(gates.SettingsInForce, `log.retention.ms was "-1" and is "604800000" on broker 1, although /config/brokers/<default> specifies a different value`)
+		g := d.awaitGateFailure(gates.SettingsInForce, `log.retention.ms was "-1" and is "604800000" on broker 1, although /config/brokers/<default> specifies a different value`)
 		if !strings.Contains(g.ToDo, "--entity-name 1 --alter --add-config log.retention.ms=-1") {
 			t.Errorf("to do: %s", g.ToDo)
 		}
@@ -45,19 +46,20 @@ func TestARollStopsAtTheFirstBrokerThatLostASetting(t *testing.T) {
 		if n := d.performed("stop-2") + d.performed("stop-3"); n != 0 {
 			t.Errorf("%d other brokers were stopped", n)
 		}
-		d.c.SetDynamic("log.retention.ms", "-1") // what the gate says to do
+		d.c.SetDynamic("log.retention.ms", "-1") // the remedy that the gate suggests
 		if ok, last := d.r.follow(30 * time.Minute); !ok || len(d.c.Violations()) > 0 {
 			t.Errorf("finished %t: %q; rules broken: %v", ok, last.Detail, d.c.Violations())
 		}
 	})
 }
 
-// Whoever cannot let migrator ask brokers says so once, for the whole migration.
-func TestBrokersThatDoNotTellHoldTheRollUntilAPersonAcceptsIt(t *testing.T) {
+// If migrator is not authorized to describe broker configs, one override covers the entire
+// migration.
+func TestRoll_UnreadableConfigsRequireOverride(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		d := keeps(t, func(c *simcluster.Cluster) { c.TellNoSettings(true) })
+		d := startWithUnlimitedRetention(t, func(c *simcluster.Cluster) { c.TellNoSettings(true) })
 		defer d.r.end()
-		d.stands(gates.SettingsKnown, "does not return its configs: not authorized")
+		d.awaitGateFailure(gates.SettingsKnown, "does not return its configs: not authorized")
 		if n := d.performed("stop-1") + d.performed("stop-2") + d.performed("stop-3"); n != 0 {
 			t.Errorf("%d brokers were stopped", n)
 		}

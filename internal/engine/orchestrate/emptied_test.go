@@ -65,7 +65,7 @@ func TestEmptied_ARetryWaitsUntilTheDataIsBack(t *testing.T) {
 		h.do(h.t, orchestrate.Command{Verb: orchestrate.Resume})
 		h.c.Lag(2, false)
 		h.c.Lag(3, false)
-		h.reach(offers("hybrid"))
+		h.reach(isOffered("hybrid"))
 	})
 }
 

@@ -15,28 +15,28 @@ import (
 	"migrator/internal/quorum"
 )
 
-// evaluator derives from the state and the newest snapshot everything that a decision
-// needs. It writes no journal entry and contacts no cluster.
+// evaluator derives the inputs of a decision from the state and the newest snapshot. It does not
+// write to the journal or contact the cluster.
 type evaluator struct {
 	*env
-	rec *recorder // only read
+	rec *recorder // read-only
 	// Situation is passed on to the decision and to the status.
 	phases.Situation
 	planFit
 
-	seen     bool // a snapshot was taken since the start
-	lock     phases.Lock
-	memory   gates.Memory
-	judged   uint64 // state.Seq that Judgement was made for
-	offer    offer
-	progress progress
-	meter    restartorder.Meter
-	pulse    quorum.Pulse
-	planned  planned
-	kept     *kraftlog.Image // what the metadata log held last, for a revert
-	memo     planner.Memo
+	seen         bool // a snapshot was taken since the start
+	lock         phases.Lock
+	memory       gates.Memory
+	evaluatedSeq uint64 // the state.Seq for which Judgement was computed
+	offer        offer
+	progress     progress
+	meter        restartorder.Meter
+	pulse        quorum.Pulse
+	planned      planned
+	kept         *kraftlog.Image // the last known metadata image, for a revert
+	memo         planner.Memo
 
-	partitionCount int // the last known one
+	partitionCount int // last known value
 }
 
 func newEvaluator(shared *env, rec *recorder) *evaluator {
@@ -44,7 +44,7 @@ func newEvaluator(shared *env, rec *recorder) *evaluator {
 	return &evaluator{env: shared, rec: rec,
 		Situation: phases.Situation{Located: phases.Located{Why: "the cluster has not been polled yet"}, StepTimeout: limits.StepTimeout,
 			PollInterval: limits.PollInterval, MaxFactAge: limits.MaxFactAge, SoakOfLoad: shared.cfg.Soak(cluster.Load)},
-		progress: progress{at: shared.deps.Now()}} // the time in which no service ran is not time without progress
+		progress: progress{at: shared.deps.Now()}} // service downtime does not count toward a timeout
 }
 
 // see completes a snapshot and makes it the current one.
@@ -70,27 +70,27 @@ func (e *evaluator) see(s facts.Snapshot, now time.Time) {
 	e.meter.See(e.rec.state, s)
 	e.LogsLoaded = e.progress.batch.loadedAt
 	e.checkPlanFit(s)
-	e.keep(s)
+	e.cacheImage(s)
 }
 
-// judge judges the present snapshot for the present state, once for each pair.
+// judge evaluates the gates, once for each combination of snapshot and state.
 func (e *evaluator) judge() {
-	if !e.seen || e.judged == e.rec.state.Seq && e.Judgement.At.Equal(e.Snapshot.Begun) {
+	if !e.seen || e.evaluatedSeq == e.rec.state.Seq && e.Judgement.At.Equal(e.Snapshot.Begun) {
 		return
 	}
 	now := e.deps.Now()
 	e.Ahead, e.Course = restartorder.Ahead{}, phases.CourseOf(e.rec.live, e.rec.state, e.Snapshot)
 	view := e.view(now)
-	j, memory := gates.Judge(e.memory, view, e.sets())
+	j, memory := gates.Judge(e.memory, view, e.gateSets())
 	view.Memory = memory
 	if e.Ahead.With = restartorder.Widen(e.rec.state, e.rec.live, view); e.Ahead.With == nil {
 		e.Ahead = restartorder.GoesAhead(e.rec.state, e.rec.inv, view, j)
 	}
 	if e.Ahead.Step != "" || e.Ahead.With != nil {
-		j, memory = gates.Judge(e.memory, e.view(now), e.sets())
+		j, memory = gates.Judge(e.memory, e.view(now), e.gateSets())
 	}
 	j.At = e.Snapshot.Begun
-	e.Judgement, e.memory, e.judged = j, memory, e.rec.state.Seq
+	e.Judgement, e.memory, e.evaluatedSeq = j, memory, e.rec.state.Seq
 	if j.Sync.Running() && j.Sync.Writes > 0 {
 		e.progress.at = phases.Latest(e.progress.at, j.Sync.Moved)
 	}
@@ -98,20 +98,20 @@ func (e *evaluator) judge() {
 	e.offer = e.makeOffer()
 }
 
-func (e *evaluator) sets() []gates.Set {
+func (e *evaluator) gateSets() []gates.Set {
 	return append(phases.Sets(e.rec.state, e.Snapshot, e.rec.inv, e.Ahead, e.cfg.Gates.GoodPolls), e.Course.Sets(e.rec.state, e.cfg.Gates.GoodPolls)...)
 }
 
-// leaveZooKeeper lets a migration that has ended do without it.
+// leaveZooKeeper removes the dependency on ZooKeeper from the snapshot of a finished migration.
 func (e *evaluator) leaveZooKeeper(s *facts.Snapshot) {
 	if e.rec.state.Onward || e.cfg.Journey() && s.Ended() {
 		s.LeaveZooKeeper()
 	}
 }
 
-// keep remembers what the metadata log held last: with all controllers down a
-// revert has nothing else to compare ZooKeeper with.
-func (e *evaluator) keep(s facts.Snapshot) {
+// cacheImage retains the latest metadata image. Once all controllers are down, a revert has nothing
+// else to compare ZooKeeper with.
+func (e *evaluator) cacheImage(s facts.Snapshot) {
 	l, ok := s.Log.Get()
 	// A slow poll can end after the final image was read from disk.
 	late := len(e.rec.state.Down) == len(e.rec.inv.Controllers) && e.kept != nil && l.Image.Offset < e.kept.Offset
@@ -134,7 +134,7 @@ func (e *evaluator) loadKept() error {
 		return fmt.Errorf("saved metadata image of %s: %w", e.cfg.Name, err)
 	}
 	e.kept = &image
-	if !e.kept.HasOffset { // it held topics alone: settings would look lost, with no controller anywhere
+	if !e.kept.HasOffset { // this format has only topics, so configs would appear lost while no controller runs
 		return fmt.Errorf("%s has a revert in progress that an earlier release of migrator started: complete it with that release", e.cfg.Name)
 	}
 	return nil

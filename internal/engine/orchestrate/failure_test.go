@@ -14,10 +14,10 @@ import (
 
 func TestAbandon_BringsTheStoppedBrokerBackAndStopsThere(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		tr := &trip{t: t, c: simcluster.New(simcluster.Options{Seed: 1}), s: simcluster.NewStore()}
+		tr := &upgradeFixture{t: t, c: simcluster.New(simcluster.Options{Seed: 1}), s: simcluster.NewStore()}
 		tr.start(nil)
 		defer tr.end()
-		s := tr.to(func(s status.Status) bool {
+		s := tr.advanceUntil(func(s status.Status) bool {
 			return s.Step != nil && s.Step.Kind == plan.Roll && slices.ContainsFunc(s.Step.Actions, func(a status.Action) bool { return a.State == "done" })
 		})
 		tr.m.Abandon("boom", nil)
@@ -27,6 +27,6 @@ func TestAbandon_BringsTheStoppedBrokerBackAndStopsThere(t *testing.T) {
 				t.Errorf("node %d was started %d times and serves: %t; want %d starts", id, starts, tr.c.Serves(id), want)
 			}
 		}
-		refusedAs(t, tr.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Resume}), "broken")
+		requireRefusal(t, tr.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Resume}), "broken")
 	})
 }

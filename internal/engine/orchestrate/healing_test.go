@@ -86,14 +86,14 @@ func (h healing) entries(kind record.Kind) (count int) {
 
 func (h healing) blocksWithoutAskingForRetry() {
 	h.t.Helper()
-	if s := h.reach(stands(status.Blocked)); strings.Contains(s.Story.ToDo+s.Blocked.ToDo, "migrator retry") {
+	if s := h.reach(hasRunStatus(status.Blocked)); strings.Contains(s.Story.ToDo+s.Blocked.ToDo, "migrator retry") {
 		h.t.Errorf("the block asks for a retry: %+v", s.Story)
 	}
 }
 
 func (h healing) completesLoad(blocks int) {
 	h.t.Helper()
-	h.reach(offers("hybrid"))
+	h.reach(isOffered("hybrid"))
 	if got := h.entries(record.KindBlocked); got != blocks {
 		h.t.Errorf("%d blocks, want %d:\n%s", got, blocks, tail(h.store, 60))
 	}
@@ -120,7 +120,7 @@ func TestHealing_ALastingRequestFailureBlocksOnceAndBacksOff(t *testing.T) {
 
 func TestHealing_APauseHoldsTheRepeats(t *testing.T) {
 	injectBefore(t, "elect", func(c *simcluster.Cluster) { c.TimeOutRequests(3 * time.Minute) }, func(h healing) {
-		h.reach(stands(status.Blocked))
+		h.reach(hasRunStatus(status.Blocked))
 		h.do(h.t, orchestrate.Command{Verb: orchestrate.Pause})
 		before := h.entries(record.KindIntent)
 		if time.Sleep(10 * time.Minute); h.entries(record.KindIntent) != before {
@@ -170,7 +170,7 @@ func TestHealing_AFlappingISRElsewhereIsNotProgress(t *testing.T) {
 
 func TestHealing_AnExitLiftsWhenASupervisorStartsTheNode(t *testing.T) {
 	injectBefore(t, "stop-1", func(c *simcluster.Cluster) { c.DieAfterStart(1, 1, time.Second, "Address already in use") }, func(h healing) {
-		h.reach(stands(status.Blocked))
+		h.reach(hasRunStatus(status.Blocked))
 		h.c.Repair(1)
 		h.completesLoad(1)
 	})
@@ -191,7 +191,7 @@ func TestHealing_AStoppedBrokerIsStartedWhenItsHostIsBack(t *testing.T) {
 
 func TestHealing_AFileThatChangedMeanwhileIsNotStarted(t *testing.T) {
 	injectBefore(t, "start-1", loseHost, func(h healing) {
-		h.reach(stands(status.Blocked))
+		h.reach(hasRunStatus(status.Blocked))
 		h.c.Edit(1)
 		starts := h.c.Starts()[1]
 		if time.Sleep(15 * time.Minute); h.c.Starts()[1] != starts {
@@ -202,26 +202,26 @@ func TestHealing_AFileThatChangedMeanwhileIsNotStarted(t *testing.T) {
 		}
 		h.c.Heal()
 		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry})
-		h.reach(offers("hybrid"))
+		h.reach(isOffered("hybrid"))
 	})
 }
 
 func TestHealing_FinalizeWaitsForTheOperator(t *testing.T) {
 	hide := func(c *simcluster.Cluster) { c.Hide(simcluster.NoQuorum, 0, false, 2*c.Migration().Gates.StepTimeout) }
 	injectBefore(t, "stop-300", hide, func(h healing) {
-		h.reach(stands(status.Blocked))
+		h.reach(hasRunStatus(status.Blocked))
 		time.Sleep(3 * h.c.Migration().Gates.StepTimeout)
 		if s := h.m.Status(); s.Blocked == nil || s.Story.Act.Verb != "retry" {
 			h.t.Fatalf("finalize does not wait for a retry: %+v", s.Story)
 		}
 		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry})
-		h.reach(stands(status.Finished))
+		h.reach(hasRunStatus(status.Finished))
 	})
 }
 
 func TestHealing_APauseHoldsTheStartOnAReturningHost(t *testing.T) {
 	injectBefore(t, "start-1", loseHost, func(h healing) {
-		h.reach(stands(status.Blocked))
+		h.reach(hasRunStatus(status.Blocked))
 		h.do(h.t, orchestrate.Command{Verb: orchestrate.Pause})
 		starts := h.c.Starts()[1]
 		if time.Sleep(15 * time.Minute); h.c.Starts()[1] != starts {
@@ -234,7 +234,7 @@ func TestHealing_APauseHoldsTheStartOnAReturningHost(t *testing.T) {
 
 func TestHealing_AControllerIsNotStartedOnAReturningHost(t *testing.T) {
 	injectBefore(t, "start-3001", func(c *simcluster.Cluster) { c.Hide(simcluster.Unreachable, 3001, false, time.Minute) }, func(h healing) {
-		s := h.reach(stands(status.Blocked))
+		s := h.reach(hasRunStatus(status.Blocked))
 		if time.Sleep(5 * time.Minute); s.Blocked.Automatic || h.c.Starts()[3001] > 0 {
 			h.t.Errorf("the controller has %d starts, and the block is %+v", h.c.Starts()[3001], s.Blocked)
 		}
@@ -250,7 +250,7 @@ func TestHealing_DiscardedConfigsReplaceAnyBlock(t *testing.T) {
 
 func TestHealing_AnExitReplacesATimeout(t *testing.T) {
 	injectBefore(t, "start-1", func(c *simcluster.Cluster) { c.Lag(1, true) }, func(h healing) {
-		h.reach(stands(status.Blocked))
+		h.reach(hasRunStatus(status.Blocked))
 		h.c.Crash(1, false)
 		h.reach(func(s status.Status) bool { return !s.Blocked.Automatic })
 	})
@@ -258,7 +258,7 @@ func TestHealing_AnExitReplacesATimeout(t *testing.T) {
 
 func TestRetry_StartsABrokerWhoseWriteAndStartBothFailed(t *testing.T) {
 	injectBefore(t, "write-1", loseHost, func(h healing) {
-		h.reach(stands(status.Blocked))
+		h.reach(hasRunStatus(status.Blocked))
 		h.c.Heal()
 		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry})
 		h.completesLoad(1)

@@ -108,7 +108,7 @@ func TestWindow_AnApprovalSurvivesARestartAndStartsWhenItOpens(t *testing.T) {
 func TestWindow_APlanThatFitsIntoNoneIsRefused(t *testing.T) {
 	withWindows(t, simcluster.Options{Brokers: 12}, daily(false, 0, 1), func(s *scheduling) {
 		s.must(s.approve(time.Time{}))
-		refusedAs(s.t, s.approve(time.Time{}), "window")
+		requireRefusal(s.t, s.approve(time.Time{}), "window")
 	})
 }
 
@@ -178,7 +178,7 @@ func TestWindow_ADrillWaitsAndCanBeWithdrawn(t *testing.T) {
 
 func TestAt_StartsAtThatTime(t *testing.T) {
 	withWindows(t, simcluster.Options{}, nil, func(s *scheduling) {
-		refusedAs(s.t, s.approve(minute(-5)), "usage")
+		requireRefusal(s.t, s.approve(minute(-5)), "usage")
 		s.must(s.approve(minute(5)))
 		if hold := s.m.Status().Hold; hold == nil || hold.Reason != schedule.Time {
 			s.t.Fatalf("hold: %+v", hold)
@@ -214,16 +214,16 @@ func TestAt_IsCanceledByAChangedDigestOrFailingGates(t *testing.T) {
 
 func TestAt_KeepsBothApprovers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, store, last := atFinalize(t, two)
+		r, store, last := runUntilFinalize(t, withTwoApprovals)
 		defer r.end()
 		now := orchestrate.Command{Verb: orchestrate.Advance, Digest: last.Plan.Digest}
 		later := now
 		later.At = time.Now().Add(time.Minute)
-		refusedAs(t, says(t, r, "ann", later), "usage")
-		if says(t, r, "ann", now) != nil || says(t, r, "bob", later) != nil {
+		requireRefusal(t, doAsApprover(t, r, "ann", later), "usage")
+		if doAsApprover(t, r, "ann", now) != nil || doAsApprover(t, r, "bob", later) != nil {
 			t.Fatal("an approval was refused")
 		}
-		refusedAs(t, says(t, r, "bob", now), "scheduled")
+		requireRefusal(t, doAsApprover(t, r, "bob", now), "scheduled")
 		if ok, last := r.until(status.Finished, time.Hour); !ok {
 			t.Fatal(last.Detail)
 		}

@@ -32,7 +32,7 @@ func TestUnlisted_ABrokerBlocksWithoutACriticalAlert(t *testing.T) {
 			t.Errorf("the block is %+v, and the story is %+v", s.Blocked, s.Story)
 		}
 		h.restartWithout()
-		h.reach(offers("finalize"))
+		h.reach(isOffered("finalize"))
 		for _, incident := range packOf(h.t, h.c, h.store).Incidents {
 			if incident.Critical {
 				t.Errorf("the journal has %+v", incident)
@@ -68,9 +68,9 @@ func TestMember_ItsPlanChangesNeitherThePhaseBarNorTheRevert(t *testing.T) {
 		at      func(status.Status) bool
 		pending string
 	}{
-		"between two plans": {"", offers("hybrid"), "hybrid"},
+		"between two plans": {"", isOffered("hybrid"), "hybrid"},
 		"during the soak":   {"", soaks, "dual-write"},
-		"with an upgrade":   {"3.9.2", offers("hybrid"), "hybrid"},
+		"with an upgrade":   {"3.9.2", isOffered("hybrid"), "hybrid"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -95,7 +95,7 @@ func TestMember_EachPlanSurvivesCrashesAndKeepsTheRevert(t *testing.T) {
 		if err := turnBack(h.t.Context(), h.m, "simulated", cluster.Initial); err != nil {
 			h.t.Fatal(err)
 		}
-		if s := h.reach(offers("initial")); len(s.BrokersIn(cluster.ZK)) != 4 {
+		if s := h.reach(isOffered("initial")); len(s.BrokersIn(cluster.ZK)) != 4 {
 			t.Errorf("in ZooKeeper mode are %v", s.BrokersIn(cluster.ZK))
 		}
 	})
@@ -149,7 +149,7 @@ func TestMember_APauseHoldsItsPlanAndARevertReplacesBothPlans(t *testing.T) {
 		if err := turnBack(h.t.Context(), h.m, "simulated", cluster.Load); err != nil {
 			h.t.Fatal(err)
 		}
-		h.reach(offers("hybrid"))
+		h.reach(isOffered("hybrid"))
 	})
 }
 
@@ -162,7 +162,7 @@ func TestMember_TwoReinstalledHostsAreReplacedInTurn(t *testing.T) {
 			h.node("replace", id)
 			h.reach(soaks)
 		}
-		h.reach(offers("finalize"))
+		h.reach(isOffered("finalize"))
 	})
 }
 

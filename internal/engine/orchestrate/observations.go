@@ -12,11 +12,11 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// recordObservations journals what a snapshot establishes without any decision.
+// recordObservations journals the facts of a snapshot that need no decision.
 func (j *recorder) recordObservations(s facts.Snapshot) {
 	j.recordRelisted(s)
-	j.bind(s)
-	j.noteReturned(s)
+	j.bindClusterID(s)
+	j.recordReturned(s)
 	for _, id := range phases.NotAdded(j.state, s, j.inv) {
 		j.append(record.KindListed, service, record.Body{Listed: &id})
 	}
@@ -39,7 +39,7 @@ func (j *recorder) recordRelisted(s facts.Snapshot) {
 		}
 		before, err := j.deps.Blobs.Get(known)
 		if err != nil {
-			continue // the gate about files says that it changed
+			continue // the gate that checks files reports the change
 		}
 		if !configgen.IsRelisted(before, file.Content, n.Node, j.inv.Controllers, dynamic || configgen.Bootstraps(before)) {
 			continue
@@ -50,8 +50,8 @@ func (j *recorder) recordRelisted(s facts.Snapshot) {
 	}
 }
 
-// bind ties the migration's name to the cluster at the first observation.
-func (j *recorder) bind(s facts.Snapshot) {
+// bindClusterID binds the migration's name to the cluster ID at the first observation.
+func (j *recorder) bindClusterID(s facts.Snapshot) {
 	id, ok := s.ClusterID.Get()
 	if !ok || j.state.ClusterID != "" || j.broken != nil {
 		return
@@ -63,9 +63,9 @@ func (j *recorder) bind(s facts.Snapshot) {
 	j.append(record.KindBound, service, record.Body{Bound: &record.Bound{ClusterID: id}})
 }
 
-// noteReturned ends the acceptance of a broker that runs and answers again:
-// from then on it is waited for, and rolled, like any other.
-func (j *recorder) noteReturned(s facts.Snapshot) {
+// recordReturned clears the lost status of a broker that is running and reachable again. Later
+// steps wait for it and restart it like any other broker.
+func (j *recorder) recordReturned(s facts.Snapshot) {
 	for _, id := range j.state.LostNodes() {
 		if phases.Returned(j.state, s, id) {
 			j.append(record.KindReturned, service, record.Body{Returned: &record.Returned{Node: id}})

@@ -36,12 +36,12 @@ func repairTopicIDs(do func(orchestrate.Command) error) error {
 	return do(orchestrate.Command{Verb: orchestrate.Repair, Digest: shown.Plan.Digest})
 }
 
-func (tr *trip) try(c orchestrate.Command) error { return tr.m.Do(tr.t.Context(), c) }
+func (tr *upgradeFixture) try(c orchestrate.Command) error { return tr.m.Do(tr.t.Context(), c) }
 
 // isHeldBy wants a gate to fail, and no node to start during the next minutes.
-func (tr *trip) isHeldBy(gate string) {
+func (tr *upgradeFixture) isHeldBy(gate string) {
 	tr.t.Helper()
-	tr.to(fails(gate))
+	tr.advanceUntil(fails(gate))
 	before := tr.c.Starts()
 	tr.attend(2*time.Minute, func(status.Status) bool { return false }, func(s status.Status) deed {
 		if s.RunStatus == status.NeedsApproval {
@@ -55,42 +55,42 @@ func (tr *trip) isHeldBy(gate string) {
 }
 
 func TestOldCluster_ANewAddressHoldsTheRollButNotItsRevert(t *testing.T) {
-	travel(t, simcluster.Options{}, nil, func(tr *trip) {
+	runUpgradeTest(t, simcluster.Options{}, nil, func(tr *upgradeFixture) {
 		for id := range int32(3) {
 			tr.c.Misadvertise(id+1, release.LatestPatch("3.9"))
 		}
 		tr.isHeldBy(gates.SameIdentity)
-		tr.runs("3.7.2", release.LatestPatch("3.9"))
-		tr.goesBack(plan.FormerSoftware)
-		tr.to(offers(catalog.Software))
-		tr.runs("3.7.2")
+		tr.assertVersions("3.7.2", release.LatestPatch("3.9"))
+		tr.revertTo(plan.FormerSoftware)
+		tr.advanceUntil(isOffered(catalog.Software))
+		tr.assertVersions("3.7.2")
 	})
 }
 
 func TestOldCluster_ALostTopicIDIsRepairedBeforeTheControllerRestarts(t *testing.T) {
 	for _, name := range []string{catalog.Software, string(cluster.Load)} {
 		t.Run(name, func(t *testing.T) {
-			travel(t, simcluster.Options{}, nil, func(tr *trip) {
-				tr.halfWay(name)
-				tr.refused(repairTopicIDs(tr.try), "no topic has an ID")
+			runUpgradeTest(t, simcluster.Options{}, nil, func(tr *upgradeFixture) {
+				tr.pauseAfterFirstBroker(name)
+				tr.assertRejected(repairTopicIDs(tr.try), "no topic has an ID")
 				tr.c.LoseTopicID("orders")
 				tr.do(orchestrate.Command{Verb: orchestrate.Resume})
 				tr.isHeldBy(gates.TopicIDsStored)
-				tr.refused(tr.try(orchestrate.Command{Verb: orchestrate.Repair, Digest: "another"}), "review it")
+				tr.assertRejected(tr.try(orchestrate.Command{Verb: orchestrate.Repair, Digest: "another"}), "review it")
 				if err := repairTopicIDs(tr.try); err != nil {
 					t.Fatal(err)
 				}
-				tr.to(offers(string(cluster.Hybrid)))
-				tr.refused(repairTopicIDs(tr.try), "KRaft controllers own")
-				tr.arrives()
+				tr.advanceUntil(isOffered(string(cluster.Hybrid)))
+				tr.assertRejected(repairTopicIDs(tr.try), "KRaft controllers own")
+				tr.finishUpgrade()
 			})
 		})
 	}
 }
 
 func TestControllerLogins_AreCheckedAgainForTheRestOfLoad(t *testing.T) {
-	travel(t, simcluster.Options{}, nil, func(tr *trip) {
-		tr.halfWay(string(cluster.Load))
+	runUpgradeTest(t, simcluster.Options{}, nil, func(tr *upgradeFixture) {
+		tr.pauseAfterFirstBroker(string(cluster.Load))
 		tr.end()
 		tr.start(func(m *config.Migration) { // this voids the plan
 			for i := range m.Nodes[:3] {
@@ -98,19 +98,19 @@ func TestControllerLogins_AreCheckedAgainForTheRestOfLoad(t *testing.T) {
 			}
 		})
 		tr.do(orchestrate.Command{Verb: orchestrate.Resume})
-		tr.to(stands(status.Blocked))
+		tr.advanceUntil(hasRunStatus(status.Blocked))
 		tr.do(orchestrate.Command{Verb: orchestrate.Retry})
-		tr.to(offers(string(cluster.Load)))
+		tr.advanceUntil(isOffered(string(cluster.Load)))
 	})
 }
 
 func TestControllerLogins_HoldLoadUntilEachHasPassed(t *testing.T) {
-	travel(t, simcluster.Options{}, nil, func(tr *trip) {
+	runUpgradeTest(t, simcluster.Options{}, nil, func(tr *upgradeFixture) {
 		for _, check := range []facts.LoginCheck{{Tried: true, Faults: []string{"cannot use broker 1"}}, {NotRun: "no shell"}} {
 			tr.c.SetLogins(3002, check)
 			tr.isHeldBy(gates.ControllerLogins)
 		}
 		tr.c.SetLogins(3002, facts.LoginCheck{Tried: true})
-		tr.arrives()
+		tr.finishUpgrade()
 	})
 }

@@ -17,8 +17,8 @@ import (
 func requestRevert(t *testing.T, r *run, to cluster.Phase) orchestrate.Command {
 	t.Helper()
 	revert := orchestrate.Command{Verb: orchestrate.Revert, To: to}
-	revert.Digest = refusedAs(t, says(t, r, "ann", revert), "no-digest").Plan.Digest
-	if err := says(t, r, "ann", revert); err != nil {
+	revert.Digest = requireRefusal(t, doAsApprover(t, r, "ann", revert), "no-digest").Plan.Digest
+	if err := doAsApprover(t, r, "ann", revert); err != nil {
 		t.Fatal(err)
 	}
 	return revert
@@ -26,7 +26,7 @@ func requestRevert(t *testing.T, r *run, to cluster.Phase) orchestrate.Command {
 
 func TestPendingRevert_ReplacesTheForwardPlan(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, _, offered := atFinalize(t, two)
+		r, _, offered := runUntilFinalize(t, withTwoApprovals)
 		defer r.end()
 		revert := requestRevert(t, r, cluster.Load)
 		s := r.m.Status()
@@ -37,9 +37,9 @@ func TestPendingRevert_ReplacesTheForwardPlan(t *testing.T) {
 			t.Errorf("the second approver is told %q and %q, want %q", s.Story.Act.CLI, s.Next, want)
 		}
 		for _, forward := range []orchestrate.Command{{Verb: orchestrate.Advance, Digest: offered.Plan.Digest}, {Verb: orchestrate.Drill, Kind: "clean"}} {
-			refusedAs(t, says(t, r, "bob", forward), "revert-pending")
+			requireRefusal(t, doAsApprover(t, r, "bob", forward), "revert-pending")
 		}
-		if err := says(t, r, "bob", revert); err != nil || r.m.Status().RunStatus != status.Reverting {
+		if err := doAsApprover(t, r, "bob", revert); err != nil || r.m.Status().RunStatus != status.Reverting {
 			t.Errorf("after the second approval: %v, %s", err, r.m.Status().Detail)
 		}
 	})
@@ -47,12 +47,12 @@ func TestPendingRevert_ReplacesTheForwardPlan(t *testing.T) {
 
 func TestPendingRevert_HoldsARollUntilItIsWithdrawn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		tr := &trip{t: t, c: simcluster.New(simcluster.Options{Seed: 1}), s: simcluster.NewStore()}
+		tr := &upgradeFixture{t: t, c: simcluster.New(simcluster.Options{Seed: 1}), s: simcluster.NewStore()}
 		// No plan waits for an approval, so only the pending revert holds the migration.
-		automatic := func(m *config.Migration) { two(m); m.Approve = []cluster.Phase{cluster.Finalize} }
+		automatic := func(m *config.Migration) { withTwoApprovals(m); m.Approve = []cluster.Phase{cluster.Finalize} }
 		tr.start(automatic)
 		defer func() { tr.end() }()
-		tr.halfWay("hybrid")
+		tr.pauseAfterFirstBroker("hybrid")
 		requestRevert(t, tr.run, cluster.Initial)
 		tr.do(orchestrate.Command{Verb: orchestrate.Resume})
 		tr.end()
@@ -61,12 +61,12 @@ func TestPendingRevert_HoldsARollUntilItIsWithdrawn(t *testing.T) {
 			t.Fatalf("the migration went on: %s", s.Detail)
 		}
 		withdraw := orchestrate.Command{Verb: orchestrate.Withdraw}
-		refusedAs(t, tr.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Withdraw, Actor: "otto", Role: config.Operator}), "role")
-		if err := says(t, tr.run, "bob", withdraw); err != nil {
+		requireRefusal(t, tr.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Withdraw, Actor: "otto", Role: config.Operator}), "role")
+		if err := doAsApprover(t, tr.run, "bob", withdraw); err != nil {
 			t.Fatal(err)
 		}
-		refusedAs(t, says(t, tr.run, "bob", withdraw), "nothing-pending")
-		if ok, s := tr.await(time.Hour, offers("finalize")); !ok {
+		requireRefusal(t, doAsApprover(t, tr.run, "bob", withdraw), "nothing-pending")
+		if ok, s := tr.await(time.Hour, isOffered("finalize")); !ok {
 			t.Errorf("the migration did not continue: %s", s.Detail)
 		}
 	})
@@ -74,14 +74,14 @@ func TestPendingRevert_HoldsARollUntilItIsWithdrawn(t *testing.T) {
 
 func TestPendingRevert_PausesTheMigrationWhenItLapses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		tr := &trip{t: t, c: simcluster.New(simcluster.Options{Seed: 1}), s: simcluster.NewStore()}
-		tr.start(two)
+		tr := &upgradeFixture{t: t, c: simcluster.New(simcluster.Options{Seed: 1}), s: simcluster.NewStore()}
+		tr.start(withTwoApprovals)
 		defer func() { tr.end() }()
-		tr.to(offers("dual-write"))
+		tr.advanceUntil(isOffered("dual-write"))
 		revert := requestRevert(t, tr.run, cluster.Load)
 		tr.end()
-		tr.start(func(m *config.Migration) { two(m); m.Gates.StepTimeout *= 2 }) // the digest covers it
-		refusedAs(t, says(t, tr.run, "bob", revert), "stale-digest")
+		tr.start(func(m *config.Migration) { withTwoApprovals(m); m.Gates.StepTimeout *= 2 }) // the digest covers it
+		requireRefusal(t, doAsApprover(t, tr.run, "bob", revert), "stale-digest")
 		if s := tr.m.Status(); s.RunStatus != status.Paused || s.Approvals.Pending() {
 			t.Errorf("%s, approvals %+v", s.RunStatus, s.Approvals)
 		}

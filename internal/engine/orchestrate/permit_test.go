@@ -235,7 +235,7 @@ func TestDrill_RetryStartsTheControllerThatItLeftDown(t *testing.T) {
 		s.await("the stop", func(status.Status) bool { return fold(s.t, s.store).Drilling() })
 		time.Sleep(100 * time.Millisecond)
 		s.c.Hide(simcluster.Unreachable, active.ID, false, 5*time.Minute)
-		s.await("the block", stands(status.Blocked))
+		s.await("the block", hasRunStatus(status.Blocked))
 		time.Sleep(5 * time.Minute)
 		if s.c.Serves(active.ID) {
 			s.t.Fatal("the drill has started its controller")

@@ -10,33 +10,33 @@ import (
 	"migrator/internal/phases/planner"
 )
 
-// planFit is what keeps the running plan from continuing as it was approved.
+// planFit contains the reasons why the running plan cannot continue as approved.
 type planFit struct {
 	conflicts []string // differences between the configuration and the plan
-	compared  bool     // the plan was compared with what would be rendered now
+	compared  bool     // the plan was compared with newly rendered files
 	lost      lostConfigs
 }
 
-// lostConfigs is what the files that a running plan is still to write would lose of
-// the brokers' dynamic settings.
+// lostConfigs describes the dynamic broker configs that would be lost with the files that the
+// running plan has yet to write.
 type lostConfigs struct {
-	at  facts.Fact[map[string]map[string]*string] // the settings that it was judged by; zero until they were read
-	why []string
+	configs facts.Fact[map[string]map[string]*string] // the configs that were evaluated; zero until the first read
+	why     []string
 }
 
 // checkPlanFit compares the running plan's files with the configuration once, and with the
 // dynamic configs whenever those were read again.
 func (e *evaluator) checkPlanFit(s facts.Snapshot) {
 	if !e.compared {
-		found, sure := planner.Rerendered(e.rec.state, e.rec.live, s, e.deps.Blobs.Get, &e.memo)
-		e.conflicts, e.compared = append(e.conflicts, found...), sure
+		found, conclusive := planner.Rerendered(e.rec.state, e.rec.live, s, e.deps.Blobs.Get, &e.memo)
+		e.conflicts, e.compared = append(e.conflicts, found...), conclusive
 	}
-	if s.Dynamic.Known() && !s.Dynamic.Begun().Equal(e.lost.at.Begun()) {
-		e.lost = lostConfigs{at: s.Dynamic, why: planner.Lossy(e.rec.state, e.rec.live, s, e.deps.Blobs.Get)}
+	if s.Dynamic.Known() && !s.Dynamic.Begun().Equal(e.lost.configs.Begun()) {
+		e.lost = lostConfigs{configs: s.Dynamic, why: planner.Lossy(e.rec.state, e.rec.live, s, e.deps.Blobs.Get)}
 	}
 }
 
-// planConflict says why the running plan must not go on; "" when it may.
+// planConflict returns the reason why the running plan must not continue, or "".
 func (e *evaluator) planConflict() string {
 	switch {
 	case len(e.conflicts) > 0:
@@ -49,10 +49,10 @@ func (e *evaluator) planConflict() string {
 	return ""
 }
 
-// awaitsDynamicConfigs: brokers are about to start in KRaft mode, and nobody has seen since
-// this process began what their files would lose.
+// awaitsDynamicConfigs delays the restart of brokers in KRaft mode until this process has checked
+// which dynamic configs their files would lose. It reports whether the step must wait.
 func (x *runner) awaitsDynamicConfigs(step plan.Step) bool {
-	if step.Kind != plan.Roll || step.Mode != cluster.KRaft || x.eval.lost.at.Known() || x.rec.state.Run.Plan.Phase != cluster.Hybrid || len(x.rec.state.StoppedByUs()) > 0 {
+	if step.Kind != plan.Roll || step.Mode != cluster.KRaft || x.eval.lost.configs.Known() || x.rec.state.Run.Plan.Phase != cluster.Hybrid || len(x.rec.state.StoppedByUs()) > 0 {
 		return false
 	}
 	x.decision = phases.Decision{Verb: phases.Wait, Step: step, Why: fmt.Sprintf("the brokers' dynamic configs are unknown: %s", x.eval.Snapshot.Dynamic.Cause())}

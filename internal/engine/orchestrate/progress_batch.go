@@ -26,7 +26,7 @@ type replica struct {
 func (p *progress) follow(batch []int32, lastEffect time.Time) {
 	if !slices.Equal(p.batch.nodes, batch) || !p.batch.since.Equal(lastEffect) {
 		p.batch = batchProgress{nodes: batch, since: lastEffect, rejoined: map[replica]bool{}, loaded: map[int32]int{}}
-		p.leastLeft = nil
+		p.minBacklog = nil
 	}
 }
 

@@ -15,8 +15,9 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// After a recovery has moved a controller, a file with the new list is taken over, and one with any other change is not.
-func TestOnlyTheNewListOfControllersIsTakenOver(t *testing.T) {
+// After a recovery has moved a controller, a file with the new controller list is adopted. A file
+// with any other change is not.
+func TestRecordRelisted_AdoptsOnlyControllerListChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
 		first := begin(t, c, s, afterEntry, func(_ uint64, _ string, b record.Body) bool {

@@ -10,45 +10,45 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// A node that was only started stays off when its machine reboots. The plan that
-// provisions controllers sees to them since it can; those that an earlier release
-// provisioned, and units that were changed since, are named in the status. Each
-// node's manager is asked once after the start of the service and after each plan,
-// and then only of the nodes that are not known to come back.
+// A node that is started but not enabled stays down after a reboot. The provisioning plan enables
+// its controllers. The status reports other cases, such as controllers provisioned by an earlier
+// release and units that were changed later. Each node's service manager is queried at startup and
+// after each plan. Later queries cover only the nodes that are not known to be enabled.
 
 const (
-	// recheckAfterFinding is how soon a person who typed what the status says is believed.
+	// recheckAfterFinding is how soon an operator's fix is detected.
 	recheckAfterFinding = 5 * time.Minute
-	// recheckAfterFailure is for managers that do not answer: sudo may log each refusal.
+	// recheckAfterFailure applies after a failed query. It is long because sudo may log each
+	// denial.
 	recheckAfterFailure = time.Hour
 )
 
-// rebootCheck finds the nodes that would stay off after a reboot.
+// rebootCheck finds the nodes that would stay down after a reboot.
 type rebootCheck struct {
 	*env
 	rec  *recorder
 	eval *evaluator
 
-	plan    string             // digest of the plan that was running in the last turn
-	found   map[int32]string   // by node: what to do, empty for one that comes back
-	next    time.Time          // when to ask again
-	cancel  context.CancelFunc // nil: nobody is asked now
-	stale   bool               // a plan ended since
+	plan    string             // digest of the plan that was running in the previous iteration
+	found   map[int32]string   // remedy by node; empty if the node is enabled
+	next    time.Time          // time of the next check
+	cancel  context.CancelFunc // nil if no check is running
+	stale   bool               // a plan ended during the running check
 	results chan map[int32]string
 }
 
-// startCheck begins to ask when it is time. Before the controllers exist
-// preflight tells of brokers.
+// startCheck starts a check if one is due. Until the controllers exist, preflight covers the
+// brokers.
 func (r *rebootCheck) startCheck(ctx context.Context) {
 	running := ""
 	if run := r.rec.state.Run; run != nil {
 		running = run.Plan.Digest
 	}
-	if r.plan != "" && r.plan != running { // it ended, and may have changed what starts with a host
+	if r.plan != "" && r.plan != running { // the plan has ended and may have enabled or disabled units
 		r.found, r.next, r.stale = map[int32]string{}, time.Time{}, r.cancel != nil
 	}
 	r.plan = running
-	if r.deps.StaysOff == nil || !r.eval.seen || r.rec.state.Phase == "" || r.eval.atTheBeginning() || r.planChangesUnits() || r.cancel != nil || r.deps.Now().Before(r.next) {
+	if r.deps.StaysOff == nil || !r.eval.seen || r.rec.state.Phase == "" || r.eval.beforeProvisioning() || r.planChangesUnits() || r.cancel != nil || r.deps.Now().Before(r.next) {
 		return
 	}
 	var nodes []config.Node
@@ -64,11 +64,11 @@ func (r *rebootCheck) startCheck(ctx context.Context) {
 	go func() {
 		defer panics.Contain(ctx)
 		r.results <- r.deps.StaysOff(ctx, nodes)
-	}() // there is room for one answer
+	}() // the channel buffers one result
 }
 
-// finishCheck takes an answer in.
-func (r *rebootCheck) finishCheck(answer map[int32]string) {
+// finishCheck stores the result of a check.
+func (r *rebootCheck) finishCheck(result map[int32]string) {
 	r.cancel()
 	r.cancel = nil
 	if r.stale || r.planChangesUnits() {
@@ -76,7 +76,7 @@ func (r *rebootCheck) finishCheck(answer map[int32]string) {
 		return
 	}
 	r.next = r.deps.Now().Add(recheckAfterFailure)
-	for id, text := range answer {
+	for id, text := range result {
 		if text != "" && text != r.found[id] {
 			r.deps.Log.Warn("a node is not configured to start at boot", "cluster", r.cfg.Name, "node", id, "what", text)
 		}
@@ -87,13 +87,13 @@ func (r *rebootCheck) finishCheck(answer map[int32]string) {
 	}
 }
 
-// planChangesUnits: the plan that runs enables controllers or disables them.
+// planChangesUnits reports whether the running plan enables or disables controllers.
 func (r *rebootCheck) planChangesUnits() bool {
 	return r.rec.state.Run != nil && r.rec.state.Run.Plan.Phase == cluster.Initial
 }
 
-// notEnabled says of each node that stays off what to do, controllers first: two of
-// them can be the majority.
+// notEnabled returns the remedy for each node that does not start at boot. Controllers come first,
+// because losing two can cost the quorum its majority.
 func (r *rebootCheck) notEnabled() []string {
 	var controllers, brokers []string
 	for _, n := range r.rec.live.Nodes {

@@ -14,51 +14,51 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// managers say which controller stays off after a reboot.
-type managers struct {
-	mu     sync.Mutex
-	off    int32
-	silent bool
-	asked  int // times
+// fakeServiceManagers reports which controller does not start at boot.
+type fakeServiceManagers struct {
+	mu          sync.Mutex
+	disabledID  int32
+	unreachable bool
+	queries     int
 }
 
-func (a *managers) staysOff(_ context.Context, nodes []config.Node) map[int32]string {
+func (a *fakeServiceManagers) findDisabled(_ context.Context, nodes []config.Node) map[int32]string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.asked++
+	a.queries++
 	out := map[int32]string{}
 	for _, n := range nodes {
-		if a.silent {
+		if a.unreachable {
 			break
 		}
 		out[n.ID] = ""
-		if n.ID == a.off {
+		if n.ID == a.disabledID {
 			out[n.ID] = "type: systemctl enable kafka"
 		}
 	}
 	return out
 }
 
-func (a *managers) change(off int32, silent bool) (asked int) {
+func (a *fakeServiceManagers) change(disabledID int32, unreachable bool) (queries int) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.off, a.silent = off, silent
-	return a.asked
+	a.disabledID, a.unreachable = disabledID, unreachable
+	return a.queries
 }
 
-// Controllers that an earlier release had provisioned were never enabled, and
-// nobody was told before the second reboot took the majority away.
-func TestWhoStaysOffAfterARebootIsNamedInEveryPhase(t *testing.T) {
+// Controllers provisioned by an earlier release may not be enabled. The operator must learn of this
+// before two reboots cost the quorum its majority.
+func TestRebootCheck_ReportsDisabledNodesInEveryPhase(t *testing.T) {
 	nightly(t)
 	synctest.Test(t, func(t *testing.T) {
 		c, s := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
-		a := &managers{}
+		a := &fakeServiceManagers{}
 		begin := func() *run {
-			return open(t, c.Migration(), c, &book{Store: s}, func(d *orchestrate.Deps) { d.StaysOff = a.staysOff })
+			return open(t, c.Migration(), c, &book{Store: s}, func(d *orchestrate.Deps) { d.StaysOff = a.findDisabled })
 		}
 		r := begin()
 		defer func() { r.end() }()
-		named := func() bool { return strings.Contains(r.m.Status().Next, "systemctl enable kafka") }
+		isReported := func() bool { return strings.Contains(r.m.Status().Next, "systemctl enable kafka") }
 		if ok, last := r.until(status.NeedsApproval, time.Hour); !ok || a.change(0, false) > 0 {
 			t.Fatalf("%s; asked %d times before there are controllers", last.Detail, a.change(0, false))
 		}
@@ -66,8 +66,8 @@ func TestWhoStaysOffAfterARebootIsNamedInEveryPhase(t *testing.T) {
 			t.Fatalf("not finished: %s", last.Detail)
 		}
 		time.Sleep(time.Minute)
-		if asked := a.change(0, false); asked != 5 {
-			t.Errorf("asked %d times, want once after each of five plans", asked)
+		if queries := a.change(0, false); queries != 5 {
+			t.Errorf("asked %d times, want once after each of five plans", queries)
 		}
 		r.end()
 		a.change(c.Migration().Inventory().Controllers[0].ID, true)
@@ -75,12 +75,12 @@ func TestWhoStaysOffAfterARebootIsNamedInEveryPhase(t *testing.T) {
 		time.Sleep(time.Minute)
 		a.change(c.Migration().Inventory().Controllers[0].ID, false)
 		time.Sleep(2 * time.Hour)
-		if !named() {
+		if !isReported() {
 			t.Errorf("another life, whose first question was not answered: %q", r.m.Status().Next)
 		}
 		a.change(0, false)
 		time.Sleep(10 * time.Minute)
-		if named() {
+		if isReported() {
 			t.Errorf("somebody typed it: %q", r.m.Status().Next)
 		}
 		before := a.change(0, false)

@@ -13,21 +13,21 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// recorder is the only writer of the journal, and holds the state that it folds into.
+// recorder is the only writer of the journal. It maintains the state that results from the entries.
 type recorder struct {
 	*env
-	state    record.State
-	live     config.Migration  // cfg without the brokers that were accepted as lost
-	inv      cluster.Inventory // of live
-	clock    phases.Clock      // the soak clock, which runs ahead of its last entry
-	stored   uint64            // the last entry that the stored state covers
-	broken   error             // the journal cannot be written, so nothing more is executed
-	brokenAt time.Time
-	halted   <-chan struct{}
+	state         record.State
+	live          config.Migration  // cfg without the brokers that were accepted as lost
+	inv           cluster.Inventory // inventory of live
+	clock         phases.Clock      // the soak clock, which runs ahead of its last entry
+	checkpointSeq uint64            // the last entry that the checkpoint covers
+	broken        error             // the journal cannot be written, so nothing more is executed
+	brokenAt      time.Time
+	halted        <-chan struct{}
 }
 
-// append writes one entry and folds it in. When the journal cannot be written
-// the machine stops executing for good: what is not recorded must not happen.
+// append writes one entry and applies it to the state. If the journal cannot be written, execution
+// stops permanently, because no action may run without being recorded.
 func (j *recorder) append(kind record.Kind, actor string, body record.Body) bool {
 	if closed(j.halted) {
 		j.broken = errHalted
@@ -47,15 +47,15 @@ func (j *recorder) append(kind record.Kind, actor string, body record.Body) bool
 	}
 	same := maps.Equal(j.state.Lost, next.Lost)
 	if j.state = next; !same {
-		j.leaveOut()
+		j.excludeLostNodes()
 	}
-	j.tell(kind, e.Seq, body)
+	j.logEntry(kind, e.Seq, body)
 	j.checkpoint()
 	return true
 }
 
-// tell logs what an operator cares about; the rest at debug.
-func (j *recorder) tell(kind record.Kind, seq uint64, b record.Body) {
+// logEntry logs a journal entry. Entries that are of no interest to operators use the debug level.
+func (j *recorder) logEntry(kind record.Kind, seq uint64, b record.Body) {
 	log := j.deps.Log.With("cluster", j.cfg.Name, "phase", string(j.state.Phase), "seq", seq)
 	switch {
 	case b.Moved != nil:
@@ -96,11 +96,11 @@ func (j *recorder) fail(err error) {
 	j.deps.Log.Error("the journal is unusable; no further action runs", "cluster", j.cfg.Name, "error", err.Error())
 }
 
-// service is the actor of what the service does by itself.
+// service is the actor that is recorded for automatic actions.
 const service = "migrator"
 
-// leaveOut makes the migration without brokers that a person accepted as lost.
-func (j *recorder) leaveOut() {
+// excludeLostNodes rebuilds live and inv without the brokers that an operator accepted as lost.
+func (j *recorder) excludeLostNodes() {
 	j.live = j.cfg.Without(j.state.LostNodes())
 	j.inv = j.live.Inventory()
 }

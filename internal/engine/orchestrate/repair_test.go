@@ -21,12 +21,12 @@ func TestRepair_EndsAFullSyncThatFailsAtAMissingState(t *testing.T) {
 			return h.m.Do(h.t.Context(), orchestrate.Command{Verb: orchestrate.Pause})
 		},
 		"in a revert": func(h *healing) error {
-			return turnBack(h.t.Context(), h.m, h.reach(offers("dual-write")).Name, cluster.Initial)
+			return turnBack(h.t.Context(), h.m, h.reach(isOffered("dual-write")).Name, cluster.Initial)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withManyUsers(t, func(h *healing) {
-				h.reach(offers("hybrid"))
+				h.reach(isOffered("hybrid"))
 				if err := before(h); err != nil {
 					h.t.Fatal(err)
 				}

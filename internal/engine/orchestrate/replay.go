@@ -9,23 +9,23 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// checkpointEvery is the number of entries after which the state is stored anew: a
-// start folds hardly more than these, however old the migration is.
+// checkpointEvery is the number of entries between checkpoints. It bounds the replay at startup,
+// regardless of the age of the migration.
 const checkpointEvery = 100
 
-// StateOf returns what a journal folds into.
-func StateOf(j Journal) (record.State, error) { return foldFrom(checkpointOf(j), j) }
+// StateOf replays a journal and returns the resulting state.
+func StateOf(j Journal) (record.State, error) { return replayFrom(loadCheckpoint(j), j) }
 
-// checkpointOf returns the stored state, or the initial one if there is none.
-func checkpointOf(j Journal) record.State {
+// loadCheckpoint returns the stored state, or the initial state if there is no valid checkpoint.
+func loadCheckpoint(j Journal) record.State {
 	var state record.State
-	if seq, kept := j.Checkpoint(); seq == 0 || json.Unmarshal(kept, &state) != nil || state.Seq != seq {
+	if seq, data := j.Checkpoint(); seq == 0 || json.Unmarshal(data, &state) != nil || state.Seq != seq {
 		return record.New()
 	}
 	return state
 }
 
-func foldFrom(state record.State, j Journal) (record.State, error) {
+func replayFrom(state record.State, j Journal) (record.State, error) {
 	err := j.Each(state.Seq, func(e journal.Entry) (err error) {
 		state, err = replay(state, e)
 		return err
@@ -33,14 +33,14 @@ func foldFrom(state record.State, j Journal) (record.State, error) {
 	return state, err
 }
 
-// restore folds the journal, from the stored state on where there is one.
+// restore replays the journal, starting from the checkpoint if there is one.
 func (j *recorder) restore() (err error) {
-	stored := checkpointOf(j.deps.Journal)
-	j.stored = stored.Seq
-	if j.state, err = foldFrom(stored, j.deps.Journal); err != nil {
+	stored := loadCheckpoint(j.deps.Journal)
+	j.checkpointSeq = stored.Seq
+	if j.state, err = replayFrom(stored, j.deps.Journal); err != nil {
 		return err
 	}
-	j.leaveOut()
+	j.excludeLostNodes()
 	if j.state.Soak != nil {
 		j.clock = phases.Clock{Soak: *j.state.Soak}
 	}
@@ -68,13 +68,13 @@ func decode(e journal.Entry) (record.Event, error) {
 	return ev, nil
 }
 
-// checkpoint stores the state now and then. Without it nothing is lost: the next
-// start folds more entries.
+// checkpoint stores the state periodically. A failure loses nothing, because the next startup
+// replays more entries.
 func (j *recorder) checkpoint() {
-	if j.state.Seq < j.stored+checkpointEvery {
+	if j.state.Seq < j.checkpointSeq+checkpointEvery {
 		return
 	}
-	j.stored = j.state.Seq
+	j.checkpointSeq = j.state.Seq
 	data, err := json.Marshal(j.state)
 	if err == nil {
 		err = j.deps.Journal.SaveCheckpoint(j.state.Seq, data)

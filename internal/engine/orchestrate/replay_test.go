@@ -14,62 +14,61 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// recallsTheSame wants one state from all entries, from the state that the
-// service stored and what came after it, and from a state stored anywhere. Every
-// simulated migration is judged by it.
+// recallsTheSame asserts that a full replay gives the same state as a replay from the service's
+// checkpoint or from an intermediate one. Every simulated migration runs this check.
 func recallsTheSame(t *testing.T, s *simcluster.Store) {
 	t.Helper()
 	entries, err := s.Read()
 	if err != nil {
 		t.Fatal(err)
 	}
-	whole := record.New()
+	full := record.New()
 	var stored [][]byte
 	for _, cut := range []int{len(entries) / 3, 2 * len(entries) / 3} {
-		whole = foldOn(t, whole, entries[whole.Seq:cut])
-		data, err := json.Marshal(whole)
+		full = foldOn(t, full, entries[full.Seq:cut])
+		data, err := json.Marshal(full)
 		if err != nil {
 			t.Fatal(err)
 		}
 		stored = append(stored, data)
 	}
-	whole = foldOn(t, whole, entries[whole.Seq:])
-	from := func(what string, data []byte) {
+	full = foldOn(t, full, entries[full.Seq:])
+	checkReplayFrom := func(name string, data []byte) {
 		t.Helper()
 		var state record.State
 		if err := json.Unmarshal(data, &state); err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(whole, foldOn(t, state, entries[state.Seq:])); diff != "" {
-			t.Errorf("from %s at entry %d of %d (-all entries +that state):\n%s", what, state.Seq, len(entries), diff)
+		if diff := cmp.Diff(full, foldOn(t, state, entries[state.Seq:])); diff != "" {
+			t.Errorf("from %s at entry %d of %d (-all entries +that state):\n%s", name, state.Seq, len(entries), diff)
 		}
 	}
-	if _, kept := s.Checkpoint(); kept != nil {
-		from("the stored state", kept)
+	if _, checkpoint := s.Checkpoint(); checkpoint != nil {
+		checkReplayFrom("the stored state", checkpoint)
 	}
 	for _, data := range stored {
-		from("a state", data)
+		checkReplayFrom("a state", data)
 	}
 }
 
-// reading notes how many entries a start reads.
-type reading struct {
+// countingJournal counts the entries that are read at startup.
+type countingJournal struct {
 	orchestrate.Journal
 	entries int
 }
 
-func (r *reading) Each(after uint64, take func(journal.Entry) error) error {
-	return r.Journal.Each(after, func(e journal.Entry) error { r.entries++; return take(e) })
+func (r *countingJournal) Each(after uint64, visit func(journal.Entry) error) error {
+	return r.Journal.Each(after, func(e journal.Entry) error { r.entries++; return visit(e) })
 }
 
-func TestAStartReadsOnlyWhatCameAfterTheStoredState(t *testing.T) {
+func TestRestore_ReadsOnlyEntriesAfterCheckpoint(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
 		r := begin(t, c, s, afterEntry, nil)
 		r.follow(30 * time.Minute)
 		r.end()
 		before := r.m.Status()
-		var read reading
+		var read countingJournal
 		r = open(t, c.Migration(), c, &book{Store: s}, func(d *orchestrate.Deps) { read.Journal = d.Journal; d.Journal = &read })
 		defer r.end()
 		if read.entries >= 100 || s.Len() < 150 {

@@ -5,8 +5,8 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// retry lifts a block. After drift it takes the cluster over as it stands: the
-// person has seen the difference and says so.
+// retry lifts a block. After drift, it adopts the current state of the cluster, because the retry
+// confirms that the operator has seen the difference.
 func (c *commander) retry(r request) error {
 	if c.rec.state.Blocked == nil && c.rec.state.Healed {
 		return nil // a script that fixes the cause and then retries must not fail because it was slower
@@ -15,7 +15,7 @@ func (c *commander) retry(r request) error {
 		return refuse("not-blocked", 3, "the migration is not blocked")
 	}
 	drifted := c.rec.state.Run == nil && c.eval.Located.OK && c.rec.state.Phase != "" && c.eval.Located.Phase != c.rec.state.Phase
-	if drifted && len(phases.Strays(c.rec.state, c.eval.Snapshot, c.rec.inv)) == 0 { // a new broker is no reason to give up the soak
+	if drifted && len(phases.Strays(c.rec.state, c.eval.Snapshot, c.rec.inv)) == 0 { // a new broker must not reset the soak
 		from := c.rec.state.Phase
 		if err := c.note(r, record.KindAdopted, record.Body{}); err != nil {
 			return err
@@ -27,16 +27,16 @@ func (c *commander) retry(r request) error {
 	if c.deps.TryAgain != nil {
 		c.deps.TryAgain()
 	}
-	again := record.Retried{Starts: phases.StartsAgain(c.rec.state, c.run.situation(), c.deps.Now())}
-	if err := c.note(r, record.KindRetried, record.Body{Retried: &again}); err != nil {
+	retried := record.Retried{Starts: phases.StartsAgain(c.rec.state, c.run.situation(), c.deps.Now())}
+	if err := c.note(r, record.KindRetried, record.Body{Retried: &retried}); err != nil {
 		return err
 	}
 	c.poll.look()
 	return nil
 }
 
-// retrySeeing keeps a retry that comes before this process has seen anything:
-// which nodes do not run and are started again, only a snapshot tells.
+// retrySeeing handles a retry, but queues it if this process has no snapshot yet. Only a snapshot
+// shows which nodes are down and must be started.
 func (c *commander) retrySeeing(r request) {
 	if c.rec.state.Blocked == nil || c.eval.seen {
 		c.answer(r, c.retry(r))
@@ -46,7 +46,7 @@ func (c *commander) retrySeeing(r request) {
 	c.poll.look()
 }
 
-// liftHolds: approving the running plan again lifts a pause or a block.
+// liftHolds lifts a pause or a block when the running plan is approved again.
 func (c *commander) liftHolds(r request) error {
 	if c.rec.state.Blocked != nil {
 		if err := c.retry(r); err != nil {

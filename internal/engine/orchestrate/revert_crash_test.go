@@ -12,11 +12,11 @@ import (
 func TestRevert_RestartsABrokerThatCrashedJustBeforeTheApproval(t *testing.T) {
 	t.Parallel()
 	simulate(t, simcluster.Options{Seed: 1, Hooks: true, HookTime: 30 * time.Second}, func(h *healing) {
-		h.reach(offers("dual-write"))
+		h.reach(isOffered("dual-write"))
 		h.c.Crash(2, false)
 		if err := turnBack(h.t.Context(), h.m, "simulated", cluster.Load); err != nil {
 			h.t.Fatal(err)
 		}
-		h.reach(offers("hybrid"))
+		h.reach(isOffered("hybrid"))
 	})
 }

@@ -13,7 +13,7 @@ import (
 	"migrator/internal/phases/schedule"
 )
 
-// runner makes each decision, journals it, and executes its actions beside the loop.
+// runner makes each decision, journals it, and executes its actions in background goroutines.
 type runner struct {
 	*env
 	poll   *poller
@@ -22,16 +22,17 @@ type runner struct {
 	canary *canaryRunner
 
 	decision  phases.Decision
-	hold      *schedule.Hold // why the decision is to wait, if the time or another cluster is the cause
+	hold      *schedule.Hold // set if the decision is to wait for the schedule or for another cluster
 	draining  bool
 	busy      map[string]*inFlight // by action ID
-	revocable *permit.Permit       // the newest permit, if a pause or an alarm can take it back
+	revocable *permit.Permit       // the newest permit, if a pause or an alarm can revoke it
 	results   chan performed
 	marks     logMarker
 	markRetry markRetry
-	// keptBefore is the plan before which a backup was begun, at most one for each.
+	// keptBefore identifies the last plan for which a backup was started. Each plan gets at most
+	// one.
 	keptBefore string
-	// inherited: this process found the controller handover unfinished, and it still is.
+	// inherited is true until a controller handover that was unfinished at startup completes.
 	inherited bool
 }
 
@@ -59,7 +60,7 @@ func (x *runner) progress() (all execute.Progress) {
 	return all
 }
 
-// situation is what Decide and the status see beside the state.
+// situation returns the inputs that Decide and the status need in addition to the state.
 func (x *runner) situation() phases.Situation {
 	in := x.eval.Situation
 	in.Inventory, in.Progress, in.Planned, in.OfferWhy = x.rec.inv, x.eval.progress.latest(x.deps.Now()), x.eval.toWrite(), x.eval.offer.why
@@ -70,11 +71,11 @@ func (x *runner) situation() phases.Situation {
 	return in
 }
 
-const maxTurns = 50 // bounds what one event can set off; more would be a loop of our own
+const maxDecisionsPerEvent = 50 // guards against an infinite loop
 
-// decide judges, decides and performs until there is nothing left to do now.
+// decide evaluates the gates and executes decisions until nothing more can be done now.
 func (x *runner) decide(ctx context.Context) {
-	for range maxTurns {
+	for range maxDecisionsPerEvent {
 		x.expireSchedule()
 		x.eval.judge()
 		x.cancelPending()
@@ -89,17 +90,17 @@ func (x *runner) decide(ctx context.Context) {
 	}
 }
 
-// safe: nothing is being performed and no node is down by our hand, or it
-// could not be brought back and only a person can go on.
+// safe reports whether the service can shut down: no action is running, and either no node that
+// migrator stopped is still down, or only an operator can bring it back.
 func (x *runner) safe() bool {
 	s := x.rec.state
 	unfinished := len(x.rec.toBringBack()) > 0 || s.Drilling() || x.finishesSection()
-	atRest := s.Blocked != nil || !unfinished || x.eval.seen && !x.eval.lock.Owned(s, x.eval.Judgement)
-	return len(x.busy) == 0 && (x.rec.broken != nil || atRest && x.decision.Verb != phases.Act)
+	idle := s.Blocked != nil || !unfinished || x.eval.seen && !x.eval.lock.Owned(s, x.eval.Judgement)
+	return len(x.busy) == 0 && (x.rec.broken != nil || idle && x.decision.Verb != phases.Act)
 }
 
-// finishesSection reports that a shutdown waits for the end of a section. The gates before
-// a step have no timeout, so the wait ends when they have made no progress for as long as a step may.
+// finishesSection reports whether a shutdown waits for the end of a section. The gates before a
+// step have no timeout, so the wait ends after step_timeout without progress.
 func (x *runner) finishesSection() bool {
 	s := x.rec.state
 	if !s.Section().SpansSteps() || phases.Asking(s) {
@@ -108,7 +109,8 @@ func (x *runner) finishesSection() bool {
 	return x.deps.Now().Sub(phases.Latest(s.Run.LastEffect, s.Run.OpenedAt, s.Run.ResumedAt, x.eval.progress.latest(x.deps.Now()))) <= x.cfg.Gates.StepTimeout
 }
 
-// leftUnfinished is the error of a shutdown that could not wait for the end of the controller handover.
+// leftUnfinished returns an error if a shutdown could not wait for the end of the controller
+// handover.
 func (x *runner) leftUnfinished() error {
 	if x.rec.state.Section() != plan.HandoverSection || x.eval.lock.Denied() {
 		return nil

@@ -210,7 +210,7 @@ func (r *searchRun) play(c searchCase) bool {
 // schedule approves finalize for later. It does not wait for the answer, which an event may prevent.
 func (r *searchRun) schedule() {
 	p := r.active
-	for !offers(r.scenario.plan)(p.m.Status()) {
+	for !isOffered(r.scenario.plan)(p.m.Status()) {
 		time.Sleep(time.Second)
 	}
 	r.scheduledFor = time.Now().Add(scheduleDelay)

@@ -41,7 +41,7 @@ func searchScenarios() []*scenario {
 	// The revert is approved during the metadata migration, which completes during the freeze hook.
 	slowCopy := simcluster.Options{Hooks: true, HookTime: 8 * time.Second, CopyTime: 12 * time.Second}
 	journey := simcluster.Options{From: "3.9.2"}
-	migrated := offers("hybrid")
+	migrated := isOffered("hybrid")
 	copying := func(s status.Status) bool { return len(s.BrokersIn(cluster.ZKMigrating)) == 3 }
 	flagless := func(s status.Status) bool { // both followers are about to run without the flag
 		return s.Plan != nil && s.Plan.Name == "finalize" && slices.ContainsFunc(s.Plan.Steps, func(v status.StepView) bool { return v.State == "done" })
@@ -111,7 +111,7 @@ func (s *scenario) prepare(t *testing.T) {
 		case s.member != nil && soaks(st):
 			s.member(c, 4)
 			(&healing{t: t, run: &run{m: r.active.m}}).node(strings.TrimPrefix(s.plan, "node-"), 4)
-		case s.kind == "" && offers(s.plan)(st):
+		case s.kind == "" && isOffered(s.plan)(st):
 			capture()
 		case st.RunStatus == status.NeedsApproval:
 			r.approve(st.Plan.Name, st.Plan.Digest, time.Time{})

@@ -50,7 +50,7 @@ func TestHandover_APauseWaitsForItsEnd(t *testing.T) {
 	withWindows(t, simcluster.Options{Seed: 1}, nil, func(s *scheduling) {
 		s.inHandover()
 		s.do(orchestrate.Pause)
-		s.await("the pause", stands(status.Paused))
+		s.await("the pause", hasRunStatus(status.Paused))
 		s.requireBrokerController()
 		s.startsNothing(time.Hour)
 	})
@@ -60,7 +60,7 @@ func TestHandover_AnEditedFileBlocksOnlyAfterItsEnd(t *testing.T) {
 	withWindows(t, simcluster.Options{Seed: 1}, nil, func(s *scheduling) {
 		s.inHandover()
 		s.c.Edit(2)
-		s.await("the block", stands(status.Blocked))
+		s.await("the block", hasRunStatus(status.Blocked))
 		s.requireBrokerController()
 	})
 }
@@ -108,7 +108,7 @@ func TestFlagBack_APauseWaitsUntilEveryControllerHasTheFlag(t *testing.T) {
 		s.must(turnBack(s.t.Context(), s.m, s.cfg.Name, cluster.Load))
 		s.await("the first restart", func(status.Status) bool { return len(fold(s.t, s.store).StoppedByUs()) > 0 && flagless() < 2 })
 		s.do(orchestrate.Pause)
-		s.await("the pause", stands(status.Paused))
+		s.await("the pause", hasRunStatus(status.Paused))
 		if n := flagless(); n > 0 {
 			s.t.Errorf("paused with %d controllers that would finalize", n)
 		}
@@ -154,10 +154,10 @@ func TestRevert_ApprovedBeforeTheMetadataMigrationLosesNothing(t *testing.T) {
 				last := paused.BrokersIn(cluster.ZK)[0]
 				s.c.DieAfterStart(last, 1, time.Second, "no space left on device")
 				s.do(orchestrate.Resume)
-				s.await("the failed start", stands(status.Blocked))
+				s.await("the failed start", hasRunStatus(status.Blocked))
 				s.c.FailHook("freeze", 1)
 				s.must(turnBack(s.t.Context(), s.m, s.cfg.Name, cluster.Initial))
-				s.await("the failed hook", stands(status.Blocked))
+				s.await("the failed hook", hasRunStatus(status.Blocked))
 				s.c.Repair(last)
 				time.Sleep(time.Minute)
 				if c.lossy {

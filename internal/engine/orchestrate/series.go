@@ -7,35 +7,35 @@ import (
 	"migrator/internal/history/series"
 )
 
-// SeriesStore keeps the series of one migration over a restart of the service.
+// SeriesStore persists the time series of one migration across restarts of the service.
 type SeriesStore interface {
 	Save(series []byte) error
-	Load() ([]byte, error) // nil: there are none
+	Load() ([]byte, error) // returns nil if nothing was saved
 }
 
-// saveSeriesEvery is the least time between two writes of the series: a killed service
-// loses so much of them.
+// saveSeriesEvery is the minimum interval between writes of the series. A crash loses the samples
+// of one interval.
 const saveSeriesEvery = time.Minute
 
-// chart is how the migration went over time.
+// chart records the time series of a migration.
 type chart struct {
-	mu       sync.Mutex // others read the recorder
-	recorder series.Recorder
-	drawn    time.Time // begun of the snapshot that it saw last
-	felt     time.Time // when our client's figures in it were read
-	kept     time.Time // when it was last written
-	failed   bool      // to write: said once
+	mu           sync.Mutex // guards recorder, which other goroutines read
+	recorder     series.Recorder
+	sampledAt    time.Time // start time of the last sampled snapshot
+	canaryReadAt time.Time // when that snapshot's canary statistics were read
+	savedAt      time.Time // time of the last write
+	saveFailed   bool      // the last write failed; suppresses repeated warnings
 }
 
-// Series is how the migration went over time, up to the newest status.
+// Series returns the time series of the migration, up to the newest status.
 func (m *Machine) Series() series.Curves {
 	m.chart.mu.Lock()
 	defer m.chart.mu.Unlock()
 	return m.chart.recorder.Curves(series.Limits(m.cfg.Drill.MaxUnavailable))
 }
 
-// loadSeries goes on with the series of the service before, and marks that this
-// one began. Without them everything else works.
+// loadSeries loads the series of the previous run and marks the start of this one. A failure is
+// only logged.
 func (m *Machine) loadSeries() {
 	c := &m.chart
 	if m.deps.Series != nil {
@@ -48,44 +48,44 @@ func (m *Machine) loadSeries() {
 		}
 	}
 	now := m.deps.Now()
-	begun := series.Sample{At: now, Plan: series.PlanOf(m.rec.state), Marks: []series.Mark{{At: now, Kind: series.Started}}}
+	startSample := series.Sample{At: now, Plan: series.PlanOf(m.rec.state), Marks: []series.Mark{{At: now, Kind: series.Started}}}
 	if before := c.recorder.Until(); !before.IsZero() {
-		c.kept = before
-		begun.Marks = append(begun.Marks, series.Marks(m.rec.state, before)...)
+		c.savedAt = before
+		startSample.Marks = append(startSample.Marks, series.Marks(m.rec.state, before)...)
 	}
-	c.recorder.See(begun)
+	c.recorder.See(startSample)
 }
 
-// sampleSeries adds the present snapshot to the series, once.
+// sampleSeries adds the current snapshot to the series, once.
 func (m *Machine) sampleSeries() {
 	c := &m.chart
-	if !m.eval.seen || m.eval.Snapshot.Begun.Equal(c.drawn) {
+	if !m.eval.seen || m.eval.Snapshot.Begun.Equal(c.sampledAt) {
 		return
 	}
 	now := m.deps.Now()
 	sample := series.Take(series.Input{Snapshot: &m.eval.Snapshot, Controllers: m.rec.inv.Controllers, State: m.rec.state, Clock: m.rec.clock, Judgement: m.eval.Judgement,
-		Memory: m.eval.memory, Client: m.canary.running, Before: c.felt, Now: now}, c.recorder.Until())
-	c.drawn, c.felt = m.eval.Snapshot.Begun, m.eval.Snapshot.CanaryStats.Begun()
+		Memory: m.eval.memory, Client: m.canary.running, Before: c.canaryReadAt, Now: now}, c.recorder.Until())
+	c.sampledAt, c.canaryReadAt = m.eval.Snapshot.Begun, m.eval.Snapshot.CanaryStats.Begun()
 	c.mu.Lock()
 	c.recorder.See(sample)
 	c.mu.Unlock()
-	if since := now.Sub(c.kept); since < 0 || since >= saveSeriesEvery {
+	if since := now.Sub(c.savedAt); since < 0 || since >= saveSeriesEvery {
 		m.saveSeries()
 	}
 }
 
-// saveSeries writes them. That it fails holds nothing back.
+// saveSeries writes the series. A failure is only logged.
 func (m *Machine) saveSeries() {
 	if m.deps.Series == nil {
 		return
 	}
-	m.chart.kept = m.deps.Now()
+	m.chart.savedAt = m.deps.Now()
 	data, err := m.Series().Encode()
 	if err == nil {
 		err = m.deps.Series.Save(data)
 	}
-	if err != nil && !m.chart.failed {
+	if err != nil && !m.chart.saveFailed {
 		m.deps.Log.Warn("cannot save the chart history; recent samples will be missing after a restart", "cluster", m.cfg.Name, "error", err.Error())
 	}
-	m.chart.failed = err != nil
+	m.chart.saveFailed = err != nil
 }

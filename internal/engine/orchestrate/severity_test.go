@@ -122,7 +122,7 @@ func TestSeverity_OutageIsReportedAndResolvedInEveryPhase(t *testing.T) {
 	offered := func(p cluster.Phase) func(status.Status) bool { return turn{offered: p}.here }
 	for name, reached := range map[string]func(status.Status) bool{
 		"initial": offered(cluster.Load), "load": offered(cluster.Hybrid), "dual-write": offered(cluster.Finalize),
-		"hybrid, paused": stands(status.Paused), "finished": stands(status.Finished),
+		"hybrid, paused": hasRunStatus(status.Paused), "finished": hasRunStatus(status.Finished),
 		"soak": func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.SoakEnd },
 	} {
 		if name != "load" && name != "finished" && !isNightly() {
@@ -133,13 +133,13 @@ func TestSeverity_OutageIsReportedAndResolvedInEveryPhase(t *testing.T) {
 				t.Parallel()
 				synctest.Test(t, func(t *testing.T) {
 					c := simcluster.New(simcluster.Options{Seed: 1, Soak: 2 * time.Minute})
-					tr := &trip{t: t, c: c, s: simcluster.NewStore()}
+					tr := &upgradeFixture{t: t, c: c, s: simcluster.NewStore()}
 					tr.start(nil)
 					defer tr.end()
 					if name == "hybrid, paused" {
-						tr.halfWay("hybrid")
+						tr.pauseAfterFirstBroker("hybrid")
 					}
-					tr.to(reached)
+					tr.advanceUntil(reached)
 					o.begin(c)
 					raised, s := tr.await(45*time.Second, func(s status.Status) bool { return has(s, o.want) })
 					if name == "finished" && o.untilTheEnd {
@@ -168,32 +168,32 @@ func TestSeverity_OutageIsReportedAndResolvedInEveryPhase(t *testing.T) {
 func TestSeverity_MigrationFaults(t *testing.T) {
 	for name, tc := range map[string]struct {
 		at    cluster.Phase // whose plan is offered
-		fault func(*trip)
+		fault func(*upgradeFixture)
 		want  status.ConditionID
 	}{
-		"writes are lost": {cluster.Finalize, func(tr *trip) {
+		"writes are lost": {cluster.Finalize, func(tr *upgradeFixture) {
 			tr.c.LoseWrites()
 			tr.c.CreateTopic(simcluster.Topic{Name: "late", Partitions: 1, Replicas: 3, MinISR: 2}, nil)
 		}, status.MetadataDiverged},
-		"a file is edited": {cluster.Finalize, func(tr *trip) { tr.c.Edit(2) }, status.SafetyAlarm},
-		"a stop hangs": {cluster.Hybrid, func(tr *trip) {
+		"a file is edited": {cluster.Finalize, func(tr *upgradeFixture) { tr.c.Edit(2) }, status.SafetyAlarm},
+		"a stop hangs": {cluster.Hybrid, func(tr *upgradeFixture) {
 			for id := range int32(3) {
 				tr.c.SlowStop(id+1, 4*time.Minute)
 			}
 			tr.command(tr.advance(tr.m.Status()))
 		}, status.StepSlow},
-		"a replica stays behind in the soak": {cluster.DualWrite, func(tr *trip) {
-			tr.to(func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.SoakEnd })
+		"a replica stays behind in the soak": {cluster.DualWrite, func(tr *upgradeFixture) {
+			tr.advanceUntil(func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.SoakEnd })
 			tr.c.Lag(2, true)
 		}, status.SoakStalled},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				tr := &trip{t: t, c: simcluster.New(simcluster.Options{Seed: 1, Soak: 5 * time.Minute}), s: simcluster.NewStore()}
+				tr := &upgradeFixture{t: t, c: simcluster.New(simcluster.Options{Seed: 1, Soak: 5 * time.Minute}), s: simcluster.NewStore()}
 				tr.start(nil)
 				defer tr.end()
-				tr.to(turn{offered: tc.at}.here)
+				tr.advanceUntil(turn{offered: tc.at}.here)
 				tc.fault(tr)
 				if raised, s := tr.await(5*time.Minute, func(s status.Status) bool { return has(s, tc.want) }); !raised || s.Severity != wantedSeverity(tc.want) {
 					t.Fatalf("severity %s with %+v, want %s (%s)", s.Severity, s.Conditions, tc.want, s.Detail)

@@ -11,14 +11,14 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// stopClock journals what was counted since the last entry of the soak clock.
+// stopClock journals the soak time that has accumulated since the last clock entry.
 func (j *recorder) stopClock() {
 	if s := j.state.Soak; j.state.Run != nil && s != nil && j.clock.Elapsed > s.Elapsed {
 		j.append(record.KindSoakClock, service, j.clock.Entry(record.KindSoakClock))
 	}
 }
 
-// account advances the clock by one snapshot. A drill stands still on it.
+// account advances the soak clock by one snapshot. The clock is paused during a drill.
 func (j *recorder) account(s facts.Snapshot, judgement gates.Judgement, pollGap time.Duration, now time.Time) {
 	if step, ok := j.state.OpenStep(); ok && step.Kind == plan.DrillStep {
 		j.clock = phases.AfterDrill(j.clock, s)
@@ -31,7 +31,7 @@ func (j *recorder) account(s facts.Snapshot, judgement gates.Judgement, pollGap 
 	}
 }
 
-// maxGap is the longest span between two snapshots that still counts as watched.
+// maxGap returns the longest interval between two snapshots that still counts as monitored.
 func maxGap(g config.Gates, pollGap time.Duration) time.Duration {
 	return max(3*g.PollInterval, pollGap) + 5*time.Second
 }

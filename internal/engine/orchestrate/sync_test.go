@@ -51,14 +51,14 @@ func (h *healing) failOver() {
 func TestSync_OutlastsItsEstimateAndTheStepTimeoutWithoutAnAlarm(t *testing.T) {
 	withManyUsers(t, func(h *healing) {
 		h.c.ImpairSync(5, 0)
-		for _, step := range h.reach(offers("load")).Plan.Steps {
+		for _, step := range h.reach(isOffered("load")).Plan.Steps {
 			if step.ID == "copy" && (len(step.Warnings) != 1 || *step.Expected < 120) {
 				h.t.Errorf("the plan expects %.0f s, and warns %q", *step.Expected, step.Warnings)
 			}
 		}
 		h.reachQuietly(syncs)
 		begun := time.Now()
-		if h.reachQuietly(offers("hybrid")); time.Since(begun) < h.c.Migration().Gates.StepTimeout {
+		if h.reachQuietly(isOffered("hybrid")); time.Since(begun) < h.c.Migration().Gates.StepTimeout {
 			h.t.Fatalf("the sync took only %s", time.Since(begun))
 		}
 		h.c.ImpairSync(1, 0)
@@ -83,7 +83,7 @@ func TestSync_ANewServiceAndARevertStopNoBrokerBeforeItEnds(t *testing.T) {
 		if time.Sleep(2 * time.Minute); !maps.Equal(starts, h.c.Starts()) || !syncs(h.m.Status()) {
 			h.t.Errorf("starts %v, then %v: %+v", starts, h.c.Starts(), h.m.Status().Story)
 		}
-		h.reachQuietly(offers("hybrid"))
+		h.reachQuietly(isOffered("hybrid"))
 	})
 }
 
@@ -98,7 +98,7 @@ func TestSync_WithoutProgressIsCriticalUntilItContinues(t *testing.T) {
 					h.t.Errorf("%+v", s.Problems)
 				}
 				h.c.ImpairSync(1, 0)
-				h.reach(offers("hybrid"))
+				h.reach(isOffered("hybrid"))
 			})
 		})
 	}
@@ -114,6 +114,6 @@ func TestSync_AfterAnUnplannedElectionOnlyPausesTheSoak(t *testing.T) {
 		if after := h.reachQuietly(func(s status.Status) bool { return !syncs(s) }); after.Soak.ElapsedSeconds < before.Soak.ElapsedSeconds {
 			h.t.Errorf("the soak was reset: %+v", after.Soak)
 		}
-		h.reachQuietly(offers("finalize"))
+		h.reachQuietly(isOffered("finalize"))
 	})
 }

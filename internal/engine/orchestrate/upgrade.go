@@ -9,29 +9,29 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// skip records that a person does without an optional plan. Only the one whose turn it
-// is can be skipped: nobody has read the others.
+// skip records that an operator skips an optional plan. Only the next plan can be skipped, because
+// later ones have not been reviewed.
 func (c *commander) skip(r request) error {
-	row, _ := catalog.Named(r.Skip)
+	spec, _ := catalog.Named(r.Skip)
 	next, _ := c.eval.Course.First(c.rec.state.Phase)
 	switch {
-	case !row.Optional:
+	case !spec.Optional:
 		return refuse("usage", 2, "%q cannot be skipped: only %s, %s and %s are optional", r.Skip, catalog.Features, catalog.DynamicQuorum, catalog.Retire)
-	case c.rec.state.Completed[row.Name].Skipped:
+	case c.rec.state.Completed[spec.Name].Skipped:
 		return nil
 	case c.rec.state.Run != nil:
 		return refuse("plan-runs", 3, "the plan %s is running", c.rec.state.Run.Plan.Goal())
-	case !c.rec.state.Onward || next.Name != row.Name:
-		return refuse("not-now", 3, "the plan %s is not the next plan: %s", row.Name, c.run.decision.Why)
+	case !c.rec.state.Onward || next.Name != spec.Name:
+		return refuse("not-now", 3, "the plan %s is not the next plan: %s", spec.Name, c.run.decision.Why)
 	}
 	if err := c.requireApprover(r, true); err != nil {
 		return err
 	}
-	return c.note(r, record.KindSkipped, record.Body{Plan: &record.PlanRef{Of: row.Name, Phase: row.To}})
+	return c.note(r, record.KindSkipped, record.Body{Plan: &record.PlanRef{Of: spec.Name, Phase: spec.To}})
 }
 
-// revertPlan is the row that a person means. While a plan before the migration runs there
-// are no controllers to stop, and back can only mean its software.
+// revertPlan returns the catalog plan for a revert target. While a pre-migration plan is running,
+// there are no controllers to stop, so a revert to initial means a downgrade.
 func (j *recorder) revertPlan(to cluster.Phase) (catalog.Plan, error) {
 	run := j.state.Run
 	switch {

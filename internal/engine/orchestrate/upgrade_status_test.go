@@ -16,28 +16,28 @@ import (
 	"migrator/web"
 )
 
-func TestEachPlanOfAJourneyCanBeDecidedOnThePageAndDoneByHand(t *testing.T) {
-	page, err := web.New()
+func TestUpgrade_EachPlanHasDashboardControlsAndRunbook(t *testing.T) {
+	dashboard, err := web.New()
 	if err != nil {
 		t.Fatal(err)
 	}
-	const back, name, skip = "to=software", `name="confirm"`, `name="skip"`
-	travel(t, simcluster.Options{}, nil, func(tr *trip) {
-		for _, tt := range []struct{ plan, offers, byHand string }{
+	const revert, name, skip = "to=software", `name="confirm"`, `name="skip"`
+	runUpgradeTest(t, simcluster.Options{}, nil, func(tr *upgradeFixture) {
+		for _, tt := range []struct{ plan, controls, inRunbook string }{
 			{catalog.Software, "", "+inter.broker.protocol.version=3.7"},
-			{catalog.Protocol, back + name, "+inter.broker.protocol.version=3.9"},
+			{catalog.Protocol, revert + name, "+inter.broker.protocol.version=3.9"},
 			{catalog.Upgrade, "", "Kafka " + release.Newest},
-			{catalog.Features, back + name + skip, fmt.Sprint("metadata.version=", release.NewestLevel)},
+			{catalog.Features, revert + name + skip, fmt.Sprint("metadata.version=", release.NewestLevel)},
 			{catalog.DynamicQuorum, name + skip, "kraft.version=1"},
 			{catalog.Retire, name + skip, "migrator backup"},
 		} {
-			s := tr.to(offers(tt.plan))
+			s := tr.advanceUntil(isOffered(tt.plan))
 			var shown bytes.Buffer
-			if err := errors.Join(page.Whole(&shown, web.NewView(&s, web.Recent{}, nil, time.Now())), page.Draw(&shown, "leave-page", web.NewFinalizePage(s, nil, time.Now()))); err != nil {
+			if err := errors.Join(dashboard.Whole(&shown, web.NewView(&s, web.Recent{}, nil, time.Now())), dashboard.Draw(&shown, "leave-page", web.NewFinalizePage(s, nil, time.Now()))); err != nil {
 				tr.t.Fatal(err)
 			}
-			for _, control := range []string{back, name, skip} {
-				if has := strings.Contains(shown.String(), control); has != strings.Contains(tt.offers, control) {
+			for _, control := range []string{revert, name, skip} {
+				if has := strings.Contains(shown.String(), control); has != strings.Contains(tt.controls, control) {
 					tr.t.Errorf("before %s the page has %s: %t", tt.plan, control, has)
 				}
 			}
@@ -45,8 +45,8 @@ func TestEachPlanOfAJourneyCanBeDecidedOnThePageAndDoneByHand(t *testing.T) {
 			for _, step := range s.Plan.Steps {
 				p.Steps = append(p.Steps, step.Step)
 			}
-			if text := runbook.Render(runbook.Input{Plan: p, Migration: tr.c.Migration(), Snapshot: tr.m.Facts()}); !strings.Contains(text, tt.byHand) {
-				tr.t.Errorf("the runbook of %s lacks %q", tt.plan, tt.byHand)
+			if text := runbook.Render(runbook.Input{Plan: p, Migration: tr.c.Migration(), Snapshot: tr.m.Facts()}); !strings.Contains(text, tt.inRunbook) {
+				tr.t.Errorf("the runbook of %s lacks %q", tt.plan, tt.inRunbook)
 			}
 		}
 	})

@@ -18,46 +18,46 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-func TestAJourneyDoesWhatItsOutlineSaid(t *testing.T) {
+func TestUpgrade_MatchesOutline(t *testing.T) {
 	skipLong(t)
-	const migration, onward = "initial load hybrid dual-write finalize ", "upgrade features dynamic-quorum retire"
+	const migration, postMigration = "initial load hybrid dual-write finalize ", "upgrade features dynamic-quorum retire"
 	for _, tt := range []struct {
 		from, route, plans string
 		restarts           int
 	}{
-		{"3.7.2", config.Documented, "software protocol " + migration + onward, 5},
-		{"3.7.2", config.Express, migration + "metadata-version " + onward, 3},
-		{"3.9.0", config.Documented, "software " + migration + onward, 4},
-		{"3.9.2", config.Documented, migration + onward, 3},
+		{"3.7.2", config.Documented, "software protocol " + migration + postMigration, 5},
+		{"3.7.2", config.Express, migration + "metadata-version " + postMigration, 3},
+		{"3.9.0", config.Documented, "software " + migration + postMigration, 4},
+		{"3.9.2", config.Documented, migration + postMigration, 3},
 	} {
 		t.Run(tt.from+" "+tt.route, func(t *testing.T) {
-			travel(t, simcluster.Options{From: tt.from, Route: tt.route, Hooks: true}, nil, func(tr *trip) {
-				tr.to(stands(status.NeedsApproval))
+			runUpgradeTest(t, simcluster.Options{From: tt.from, Route: tt.route, Hooks: true}, nil, func(tr *upgradeFixture) {
+				tr.advanceUntil(hasRunStatus(status.NeedsApproval))
 				seen := dryrun.Seen{Snapshot: tr.m.Facts(), Located: phases.Located{Phase: cluster.Initial, OK: true}, Offered: cluster.Initial}
 				route := seen.Routes(tr.c.Migration(), time.Second)[0]
-				tr.arrives()
-				var said, done []string
+				tr.finishUpgrade()
+				var outlined, done []string
 				for _, l := range route.Legs {
-					said = append(said, l.Plan)
+					outlined = append(outlined, l.Plan)
 				}
 				for _, l := range tr.m.Status().Journey {
 					done = append(done, l.Plan)
 				}
-				if want := strings.Fields(tt.plans); !slices.Equal(said, want) || !slices.Equal(done, want) || route.BrokerRestarts != tt.restarts {
-					tr.t.Errorf("said %v with %d restarts, did %v; want %v with %d", said, route.BrokerRestarts, done, want, tt.restarts)
+				if want := strings.Fields(tt.plans); !slices.Equal(outlined, want) || !slices.Equal(done, want) || route.BrokerRestarts != tt.restarts {
+					tr.t.Errorf("said %v with %d restarts, did %v; want %v with %d", outlined, route.BrokerRestarts, done, want, tt.restarts)
 				}
-				tr.restartedEach(tt.restarts)
+				tr.assertBrokerRestarts(tt.restarts)
 			})
 		})
 	}
 }
 
-func TestAJourneyGoesBackFromTheMiddleOfEachPlan(t *testing.T) {
+func TestUpgrade_RevertsFromMiddleOfEachPlan(t *testing.T) {
 	nightly(t)
 	for _, tt := range []struct {
-		route, plan  string
-		to           cluster.Phase
-		again, kafka string
+		route, plan     string
+		to              cluster.Phase
+		nextPlan, kafka string
 	}{
 		{config.Documented, "software", plan.FormerSoftware, "software", "3.7.2"},
 		{config.Documented, "software", cluster.Initial, "software", "3.7.2"},
@@ -68,73 +68,73 @@ func TestAJourneyGoesBackFromTheMiddleOfEachPlan(t *testing.T) {
 		{config.Express, "upgrade", plan.FormerSoftware, "upgrade", "3.9.2"},
 	} {
 		t.Run(fmt.Sprint(tt.route, " ", tt.plan, " to ", tt.to), func(t *testing.T) {
-			travel(t, simcluster.Options{Route: tt.route}, nil, func(tr *trip) {
-				tr.to(offers(tt.again))
+			runUpgradeTest(t, simcluster.Options{Route: tt.route}, nil, func(tr *upgradeFixture) {
+				tr.advanceUntil(isOffered(tt.nextPlan))
 				before := tr.c.End().Files
-				tr.halfWay(tt.plan)
-				tr.goesBack(tt.to)
-				tr.to(offers(tt.again))
-				tr.runs(tt.kafka)
+				tr.pauseAfterFirstBroker(tt.plan)
+				tr.revertTo(tt.to)
+				tr.advanceUntil(isOffered(tt.nextPlan))
+				tr.assertVersions(tt.kafka)
 				for id, sha := range before {
 					if tr.c.End().Files[id] != sha {
 						tr.t.Errorf("node %d has another file than before", id)
 					}
 				}
-				tr.arrives()
+				tr.finishUpgrade()
 			})
 		})
 	}
 }
 
-func TestWhatCannotBeTakenBackAsksForTheNameAndEndsTheWayBack(t *testing.T) {
-	travel(t, simcluster.Options{}, func(m *config.Migration) { m.Approve = nil }, func(tr *trip) {
-		back := func(to cluster.Phase) error { return turnBack(tr.t.Context(), tr.m, "simulated", to) }
-		asks := func(name, openTo string) {
-			s := tr.to(offers(name))
-			tr.refused(tr.m.Do(tr.t.Context(), orchestrate.Command{Verb: orchestrate.Advance, Digest: s.Plan.Digest}), "confirm it with the name")
-			if s.Revert.Software != openTo || !s.Plan.Approval {
-				tr.t.Errorf("before %s the way back is open to %q, want %q; it asks: %t", name, s.Revert.Software, openTo, s.Plan.Approval)
+func TestUpgrade_IrreversiblePlansNeedConfirmationAndPreventRevert(t *testing.T) {
+	runUpgradeTest(t, simcluster.Options{}, func(m *config.Migration) { m.Approve = nil }, func(tr *upgradeFixture) {
+		revert := func(to cluster.Phase) error { return turnBack(tr.t.Context(), tr.m, "simulated", to) }
+		assertNeedsConfirmation := func(name, revertVersion string) {
+			s := tr.advanceUntil(isOffered(name))
+			tr.assertRejected(tr.m.Do(tr.t.Context(), orchestrate.Command{Verb: orchestrate.Advance, Digest: s.Plan.Digest}), "confirm it with the name")
+			if s.Revert.Software != revertVersion || !s.Plan.Approval {
+				tr.t.Errorf("before %s the way back is open to %q, want %q; it asks: %t", name, s.Revert.Software, revertVersion, s.Plan.Approval)
 			}
 		}
-		asks("protocol", "3.7.2")
-		tr.halfWay("protocol")
-		tr.refused(back(plan.FormerSoftware), "inter.broker.protocol.version has been raised")
-		tr.refused(back(cluster.Initial), "inter.broker.protocol.version has been raised")
+		assertNeedsConfirmation("protocol", "3.7.2")
+		tr.pauseAfterFirstBroker("protocol")
+		tr.assertRejected(revert(plan.FormerSoftware), "inter.broker.protocol.version has been raised")
+		tr.assertRejected(revert(cluster.Initial), "inter.broker.protocol.version has been raised")
 		tr.do(orchestrate.Command{Verb: orchestrate.Resume})
-		asks("features", "3.9.2")
-		tr.refused(back(cluster.Initial), "point of no return")
-		asks("dynamic-quorum", "")
-		tr.refused(back(plan.FormerSoftware), "has been raised")
-		asks("retire", "")
+		assertNeedsConfirmation("features", "3.9.2")
+		tr.assertRejected(revert(cluster.Initial), "point of no return")
+		assertNeedsConfirmation("dynamic-quorum", "")
+		tr.assertRejected(revert(plan.FormerSoftware), "has been raised")
+		assertNeedsConfirmation("retire", "")
 	})
 }
 
-func TestAJourneyKilledAtEveryEntryEndsTheSame(t *testing.T) {
+func TestUpgrade_SurvivesKillAtEveryJournalEntry(t *testing.T) {
 	nightly(t)
 	for route, restarts := range map[string]int{config.Documented: 5, config.Express: 3} {
 		for _, when := range []death{afterEntry, beforeEntry} {
 			t.Run(route+" "+when.String(), func(t *testing.T) {
-				travel(t, simcluster.Options{Route: route}, nil, func(tr *trip) {
+				runUpgradeTest(t, simcluster.Options{Route: route}, nil, func(tr *upgradeFixture) {
 					died, running := map[string]bool{}, ""
-					dies := func(_ uint64, kind string, b record.Body) bool {
+					shouldKill := func(_ uint64, kind string, b record.Body) bool {
 						if b.Approved != nil {
 							running = b.Approved.Plan.Called()
 						}
 						key := running + identity(kind, b)
-						first := !died[key] && !slices.Contains([]string{"hybrid", "dual-write"}, running) // as without software
+						first := !died[key] && !slices.Contains([]string{"hybrid", "dual-write"}, running) // these plans are the same without an upgrade
 						died[key] = true
 						return first
 					}
-					lives := 0
-					for ; lives == 0 || tr.life.Killed(); lives++ {
+					runs := 0
+					for ; runs == 0 || tr.life.Killed(); runs++ {
 						tr.end()
-						tr.run = begin(tr.t, tr.c, tr.s, when, dies)
+						tr.run = begin(tr.t, tr.c, tr.s, when, shouldKill)
 						tr.follow(time.Hour)
 					}
-					tr.arrives()
-					tr.restartedEach(restarts)
-					if lives < 200 {
-						tr.t.Errorf("only %d lives", lives)
+					tr.finishUpgrade()
+					tr.assertBrokerRestarts(restarts)
+					if runs < 200 {
+						tr.t.Errorf("only %d lives", runs)
 					}
 				})
 			})
@@ -142,41 +142,41 @@ func TestAJourneyKilledAtEveryEntryEndsTheSame(t *testing.T) {
 	}
 }
 
-func TestSoftwareThatIsNotThereStopsNoNode(t *testing.T) {
-	travel(t, simcluster.Options{}, nil, func(tr *trip) {
+func TestUpgrade_MissingBinariesStopNoNode(t *testing.T) {
+	runUpgradeTest(t, simcluster.Options{}, nil, func(tr *upgradeFixture) {
 		tr.c.BreakInstall(3, simcluster.NotThere)
-		if s := tr.to(stands(status.Blocked)); s.Story.Headline != "A node would not start with Kafka 3.9.2." {
+		if s := tr.advanceUntil(hasRunStatus(status.Blocked)); s.Story.Headline != "A node would not start with Kafka 3.9.2." {
 			tr.t.Error(s.Story.Headline)
 		}
-		tr.restartedEach(0)
+		tr.assertBrokerRestarts(0)
 		tr.c.BreakInstall(3, simcluster.Works)
 		tr.do(orchestrate.Command{Verb: orchestrate.Retry})
-		tr.to(offers("protocol"))
+		tr.advanceUntil(isOffered("protocol"))
 	})
 }
 
-func TestAfterAnInstallThatFailsTheBrokerRunsAndIsStoppedAgainForTheNextTry(t *testing.T) {
-	travel(t, simcluster.Options{}, nil, func(tr *trip) {
+func TestUpgrade_BrokerRunsBetweenFailedInstallAndRetry(t *testing.T) {
+	runUpgradeTest(t, simcluster.Options{}, nil, func(tr *upgradeFixture) {
 		tr.c.BreakInstall(2, simcluster.Fails)
-		tr.to(stands(status.Blocked))
+		tr.advanceUntil(hasRunStatus(status.Blocked))
 		serves := func(status.Status) bool { return tr.c.Serves(2) }
-		if back, _ := tr.attend(time.Minute, serves, func(status.Status) deed { return nil }); !back {
+		if serving, _ := tr.attend(time.Minute, serves, func(status.Status) deed { return nil }); !serving {
 			tr.t.Error("broker 2 was left down")
 		}
 		tr.c.BreakInstall(2, simcluster.Works)
 		tr.do(orchestrate.Command{Verb: orchestrate.Retry})
-		tr.to(offers("protocol"))
-		tr.runs("3.9.2")
+		tr.advanceUntil(isOffered("protocol"))
+		tr.assertVersions("3.9.2")
 	})
 }
 
-func TestSoftwareThatDoesNotWorkIsNoticedAndTakenBack(t *testing.T) {
+func TestUpgrade_BrokenInstallIsDetectedAndReverted(t *testing.T) {
 	skipLong(t)
 	for _, tt := range []struct {
 		from, plan string
 		node       int32
-		how        simcluster.InstallFault
-		says       string
+		fault      simcluster.InstallFault
+		want       string
 	}{
 		{"3.7.2", "software", 2, simcluster.DoesNothing, "serves the API versions of Kafka 3.7"},
 		{"3.7.2", "software", 1, simcluster.StartsNot, "was started but has exited"},
@@ -185,89 +185,89 @@ func TestSoftwareThatDoesNotWorkIsNoticedAndTakenBack(t *testing.T) {
 		{"3.9.2", "upgrade", 2, simcluster.StartsNot, "was started but has exited"},
 	} {
 		t.Run(fmt.Sprint(tt.plan, " ", tt.node), func(t *testing.T) {
-			travel(t, simcluster.Options{From: tt.from}, nil, func(tr *trip) {
-				tr.c.BreakInstall(tt.node, tt.how)
-				if s := tr.to(stands(status.Blocked)); !strings.Contains(s.Blocked.What, tt.says) {
+			runUpgradeTest(t, simcluster.Options{From: tt.from}, nil, func(tr *upgradeFixture) {
+				tr.c.BreakInstall(tt.node, tt.fault)
+				if s := tr.advanceUntil(hasRunStatus(status.Blocked)); !strings.Contains(s.Blocked.What, tt.want) {
 					tr.t.Error(s.Blocked.What)
 				}
-				tr.goesBack(plan.FormerSoftware)
-				tr.to(offers(tt.plan))
-				tr.runs(tt.from)
+				tr.revertTo(plan.FormerSoftware)
+				tr.advanceUntil(isOffered(tt.plan))
+				tr.assertVersions(tt.from)
 			})
 		})
 	}
 }
 
-func TestZooKeeperStaysWhileSomebodySpeaksToIt(t *testing.T) {
-	travel(t, simcluster.Options{From: "3.9.2"}, nil, func(tr *trip) {
+func TestRetire_WaitsForZooKeeperClients(t *testing.T) {
+	runUpgradeTest(t, simcluster.Options{From: "3.9.2"}, nil, func(tr *upgradeFixture) {
 		tr.c.SetZooKeeperClients("192.0.2.7", "192.0.2.7")
-		tr.to(func(s status.Status) bool { return strings.Contains(s.Story.Why, "192.0.2.7 had 2 sessions") })
+		tr.advanceUntil(func(s status.Status) bool { return strings.Contains(s.Story.Why, "192.0.2.7 had 2 sessions") })
 		if offered, _ := tr.until(status.NeedsApproval, 5*time.Minute); offered {
 			tr.t.Fatal("offered beside a client")
 		}
 		tr.c.SetZooKeeperClients()
-		left := time.Now()
-		if tr.to(offers("retire")); time.Since(left) < time.Minute {
-			tr.t.Errorf("offered %s after the last client, want a minute", time.Since(left))
+		disconnectedAt := time.Now()
+		if tr.advanceUntil(isOffered("retire")); time.Since(disconnectedAt) < time.Minute {
+			tr.t.Errorf("offered %s after the last client, want a minute", time.Since(disconnectedAt))
 		}
-		tr.arrives()
+		tr.finishUpgrade()
 	})
 }
 
-func TestWithoutACommandAPersonStopsZooKeeperInTheirOwnTime(t *testing.T) {
-	travel(t, simcluster.Options{From: "3.9.2"}, func(m *config.Migration) { m.ZooKeeper.Retire.Servers = nil }, func(tr *trip) {
-		tr.to(func(s status.Status) bool { return s.Story.Headline == "Stop ZooKeeper permanently." })
+func TestRetire_WaitsForManualStopWithoutCommand(t *testing.T) {
+	runUpgradeTest(t, simcluster.Options{From: "3.9.2"}, func(m *config.Migration) { m.ZooKeeper.Retire.Servers = nil }, func(tr *upgradeFixture) {
+		tr.advanceUntil(func(s status.Status) bool { return s.Story.Headline == "Stop ZooKeeper permanently." })
 		tr.c.ZooKeeper(1)
 		if ended, s := tr.until(status.Finished, 10*time.Minute); ended || s.Story.State != status.StoryYourTurn {
 			tr.t.Fatalf("with one server left: %s", s.Detail)
 		}
 		tr.c.ZooKeeper(0)
-		tr.arrives()
+		tr.finishUpgrade()
 	})
 }
 
-func TestOptionalPlansAreSkippedAndTheWayBackStaysOpen(t *testing.T) {
-	travel(t, simcluster.Options{From: "3.9.2"}, nil, func(tr *trip) {
+func TestUpgrade_CanRevertAfterSkippingOptionalPlans(t *testing.T) {
+	runUpgradeTest(t, simcluster.Options{From: "3.9.2"}, nil, func(tr *upgradeFixture) {
 		skip := func(name string) orchestrate.Command {
 			return orchestrate.Command{Verb: orchestrate.Advance, Skip: name}
 		}
 		tr.c.SetZooKeeperClients("192.0.2.7")
-		tr.to(offers("upgrade"))
-		tr.refused(tr.m.Do(tr.t.Context(), skip("upgrade")), "cannot be skipped")
-		tr.refused(tr.m.Do(tr.t.Context(), skip("retire")), "not the next")
+		tr.advanceUntil(isOffered("upgrade"))
+		tr.assertRejected(tr.m.Do(tr.t.Context(), skip("upgrade")), "cannot be skipped")
+		tr.assertRejected(tr.m.Do(tr.t.Context(), skip("retire")), "not the next")
 		for _, name := range []string{"features", "dynamic-quorum", "retire"} {
-			tr.to(func(s status.Status) bool { return s.Skippable() == name })
+			tr.advanceUntil(func(s status.Status) bool { return s.Skippable() == name })
 			tr.do(skip(name))
 		}
-		tr.to(stands(status.Finished))
+		tr.advanceUntil(hasRunStatus(status.Finished))
 		if got := tr.c.Arrived(); !got.ZooKeeper || len(got.Features) != 1 || got.Features["metadata.version"] != 21 {
 			tr.t.Errorf("%+v", got)
 		}
-		tr.goesBack(plan.FormerSoftware)
-		tr.to(offers("upgrade"))
-		tr.runs("3.9.2")
+		tr.revertTo(plan.FormerSoftware)
+		tr.advanceUntil(isOffered("upgrade"))
+		tr.assertVersions("3.9.2")
 	})
 }
 
-func TestAFinishedMigrationGoesOnWithSoftwareAndWithoutZooKeeper(t *testing.T) {
-	plain := func(m *config.Migration) {
+func TestUpgrade_ContinuesFinishedMigrationWithoutZooKeeper(t *testing.T) {
+	withoutUpgrade := func(m *config.Migration) {
 		for i := range m.Nodes {
 			m.Nodes[i].Software = nil
 		}
 	}
-	travel(t, simcluster.Options{From: "3.9.2"}, plain, func(tr *trip) {
-		tr.to(stands(status.Finished))
-		tr.runs("3.9.2")
+	runUpgradeTest(t, simcluster.Options{From: "3.9.2"}, withoutUpgrade, func(tr *upgradeFixture) {
+		tr.advanceUntil(hasRunStatus(status.Finished))
+		tr.assertVersions("3.9.2")
 		tr.c.ZooKeeper(0)
 		tr.end()
 		tr.start(nil)
-		tr.to(offers("upgrade"))
-		tr.arrives()
+		tr.advanceUntil(isOffered("upgrade"))
+		tr.finishUpgrade()
 	})
 }
 
-func TestAPersonInstallsByHand(t *testing.T) {
-	travel(t, simcluster.Options{Manual: []int32{2, 3002}}, nil, func(tr *trip) {
+func TestUpgrade_ManualInstall(t *testing.T) {
+	runUpgradeTest(t, simcluster.Options{Manual: []int32{2, 3002}}, nil, func(tr *upgradeFixture) {
 		person{c: tr.c, s: tr.s, odd: func(e status.Errand) bool {
 			if e.Action != plan.Install {
 				return false
@@ -275,15 +275,15 @@ func TestAPersonInstallsByHand(t *testing.T) {
 			_ = tr.c.Run(e, nil)
 			return tr.c.Run(status.Errand{Node: e.Node, Action: plan.Start}, nil) == nil
 		}}.work(tr.run)
-		tr.arrives()
-		tr.restartedEach(5)
+		tr.finishUpgrade()
+		tr.assertBrokerRestarts(5)
 	})
 }
 
-// Twelve brokers of 90 s in three racks, from the first approval until all run in KRaft
-// mode. The time is the simulator's, and the same on every machine; -v prints the table
-// of docs/performance.md.
-func TestTheRoutesSideBySide(t *testing.T) {
+// Measures the time from the first approval until all brokers run in KRaft mode, for twelve brokers
+// in three racks with 90 s restarts. Time is simulated, so the result does not depend on the host.
+// -v prints the table in docs/performance.md.
+func TestUpgrade_RouteDurations(t *testing.T) {
 	skipLong(t)
 	const restart = 90 * time.Second
 	for _, tt := range []struct {
@@ -297,10 +297,10 @@ func TestTheRoutesSideBySide(t *testing.T) {
 			defaults := func(m *config.Migration) {
 				m.Roll, m.Gates.GoodPolls = config.Roll{Batch: tt.batch, First: tt.batch}, 3
 			}
-			travel(t, simcluster.Options{Route: tt.route, Brokers: 12, Restart: restart}, defaults, func(tr *trip) {
-				tr.to(stands(status.NeedsApproval))
+			runUpgradeTest(t, simcluster.Options{Route: tt.route, Brokers: 12, Restart: restart}, defaults, func(tr *upgradeFixture) {
+				tr.advanceUntil(hasRunStatus(status.NeedsApproval))
 				begun := time.Now()
-				tr.to(func(s status.Status) bool {
+				tr.advanceUntil(func(s status.Status) bool {
 					return slices.Contains(s.Journey, status.Leg{Plan: "hybrid", State: "done"})
 				})
 				took, bound := time.Since(begun), time.Duration(tt.batches)*restart

@@ -15,8 +15,8 @@ import (
 	"migrator/internal/phases/restartorder"
 )
 
-// upcoming is the open step of the plan under way, or the one that would open next.
-func (e *evaluator) upcoming() (step plan.Step, open, ok bool) {
+// upcomingStep returns the open step of the running plan, or else the next step.
+func (e *evaluator) upcomingStep() (step plan.Step, open, ok bool) {
 	if e.rec.state.Run == nil || phases.Paused(e.rec.state) {
 		return plan.Step{}, false, false
 	}
@@ -30,9 +30,9 @@ func (e *evaluator) upcoming() (step plan.Step, open, ok bool) {
 	return *next.Step, false, true
 }
 
-// gateCommandBatch is the batch that the operator's own command is asked about.
+// gateCommandBatch returns the batch that is passed to gates.command.
 func (e *evaluator) gateCommandBatch() []int32 {
-	step, _, ok := e.upcoming()
+	step, _, ok := e.upcomingStep()
 	if ok && len(e.Ahead.Own) > 0 {
 		return e.Ahead.Own
 	}
@@ -42,11 +42,10 @@ func (e *evaluator) gateCommandBatch() []int32 {
 	return e.rec.state.Left(step.Batch)
 }
 
-// brokersToDescribe are the brokers that must say what they run with: those of the open or
-// the next step of a plan under way, where a gate of it compares that, and of
-// batches that may go before the next.
+// brokersToDescribe returns the brokers whose effective configs a gate needs: those of the open or
+// next step, and those of batches that may be moved ahead of the next step.
 func (e *evaluator) brokersToDescribe() []int32 {
-	step, open, ok := e.upcoming()
+	step, open, ok := e.upcomingStep()
 	if !ok {
 		return nil
 	}
@@ -60,39 +59,39 @@ func (e *evaluator) brokersToDescribe() []int32 {
 	return batch
 }
 
-// staleConfigBrokers are those of them whose answer is missing or about to be too old.
-// Each answer is hundreds of settings, and a batch can be a rack: four times a
-// second would be too much. One that does not answer at all is not asked.
+// staleConfigBrokers returns the reachable brokers from brokersToDescribe whose configs are unknown
+// or about to expire. A response has hundreds of configs and a batch can be a rack, so querying all
+// of them four times a second would be too expensive.
 func (e *evaluator) staleConfigBrokers() []int32 {
 	now, half := e.deps.Now(), e.cfg.Gates.MaxFactAge/2
 	return slices.DeleteFunc(slices.Clone(e.brokersToDescribe()), func(id int32) bool {
 		f := e.Snapshot.Settings[id]
 		node, _ := e.cfg.Node(id)
-		isNew := f.Known() && (node.Role == cluster.Controller || e.Snapshot.LogDirs[id].Known()) && now.Sub(f.Begun()) < half && !f.Begun().Before(e.rec.state.Run.LastEffect)
-		return isNew || !e.Snapshot.API[id].Known()
+		isFresh := f.Known() && (node.Role == cluster.Controller || e.Snapshot.LogDirs[id].Known()) && now.Sub(f.Begun()) < half && !f.Begun().Before(e.rec.state.Run.LastEffect)
+		return isFresh || !e.Snapshot.API[id].Known()
 	})
 }
 
-// carryOverConfigs takes the answers of earlier rounds into a new snapshot, with
-// their time, for brokers that were not asked again.
+// carryOverConfigs copies earlier results, with their timestamps, into a new snapshot for the
+// brokers that were not queried again.
 func (e *evaluator) carryOverConfigs(s *facts.Snapshot) {
 	brokers := e.brokersToDescribe()
 	s.Settings, s.LogDirs = carryOver(e.Snapshot.Settings, s.Settings, brokers), carryOver(e.Snapshot.LogDirs, s.LogDirs, brokers)
 }
 
-func carryOver[T any](earlier, now map[int32]facts.Fact[T], ids []int32) map[int32]facts.Fact[T] {
-	kept := map[int32]facts.Fact[T]{}
+func carryOver[T any](earlier, current map[int32]facts.Fact[T], ids []int32) map[int32]facts.Fact[T] {
+	merged := map[int32]facts.Fact[T]{}
 	for _, id := range ids {
 		if old := earlier[id]; !old.Begun().IsZero() {
-			kept[id] = old
+			merged[id] = old
 		}
 	}
-	maps.Copy(kept, now)
-	return kept
+	maps.Copy(merged, current)
+	return merged
 }
 
-// eagerNow: polled quickly until the awaited gates first all pass, then at the
-// poll interval, so that good polls lie that far apart.
+// eagerNow reports whether to poll at the fast rate. Once all awaited gates pass, polling returns
+// to the poll interval, so that good polls are spaced by that interval.
 func (e *evaluator) eagerNow(commandWaits bool) bool {
 	if !e.seen || commandWaits {
 		return true
@@ -110,12 +109,12 @@ func (e *evaluator) eagerNow(commandWaits bool) bool {
 }
 
 func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
-	w := observe.Want{Files: true, Meta: true, MinISR: true, Quorum: true, Topics: e.needsTopics(), Preflight: e.atTheBeginning(), Rest: !commandWaits}
+	w := observe.Want{Files: true, Meta: true, MinISR: true, Quorum: true, Topics: e.needsTopics(), Preflight: e.beforeProvisioning(), Rest: !commandWaits}
 	w.WayBack = e.rec.state.Phase.Index() >= cluster.Load.Index() && e.rec.state.Phase != cluster.Finalize
 	w.CatchUp = e.rec.state.Run != nil
 	w.Sessions = e.rec.state.Onward && !e.rec.state.Did(catalog.Retire)
-	// With every controller stopped for good nobody leads; waiting for a leader
-	// would only make the controllerless window longer.
+	// Once all controllers are stopped permanently, there is no leader. Waiting for one would only
+	// prolong the time without a controller.
 	w.Log = slices.ContainsFunc(e.rec.inv.Controllers, func(n cluster.Node) bool { return !e.rec.state.Down[n.ID] || e.Snapshot.API[n.ID].Known() })
 	if revertWaits {
 		w.Kept = cluster.IDs(e.rec.inv.Brokers)
@@ -135,7 +134,7 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 			}
 		}
 		w.OldClients = step.Kind == plan.Watch
-		w.Console = e.silentSinceStart()
+		w.Console = e.unresponsiveNodes()
 		w.Scram = observe.ScramQuery{Brokers: step.Batch, Users: phases.ScramSample(step, e.Snapshot)}
 		w.Named = slices.Contains(step.Done, gates.Follows)
 		w.Headless = slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes}, step.Kind)
@@ -153,15 +152,15 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		w.Topics, w.TopicsSoon = true, w.TopicsSoon || !sync.StalledDuring(e.Snapshot.ZKTopics)
 	}
 	if v, _ := e.Judgement.Verdict(gates.NoControllerFault); v.Result == gates.Fail {
-		w.Topics = true // the setting that controllers fail at may stand there
+		w.Topics = true // a topic config may be the cause of the fault
 	}
 	w.Settings, w.Own = e.staleConfigBrokers(), e.gateCommandBatch()
-	heard := slices.Clone(e.rec.inv.Controllers)
+	logSources := slices.Clone(e.rec.inv.Controllers)
 	if e.rec.state.Run != nil && e.rec.state.Run.Plan.Revert {
-		heard = append(heard, e.rec.inv.Brokers...)
+		logSources = append(logSources, e.rec.inv.Brokers...)
 	}
 	w.Resume = e.suspectLeaders()
-	for _, id := range append(cluster.IDs(heard), w.Resume...) {
+	for _, id := range append(cluster.IDs(logSources), w.Resume...) {
 		if !slices.Contains(w.Lines, id) {
 			w.Lines = append(w.Lines, id)
 		}
@@ -177,8 +176,8 @@ func (e *evaluator) yieldsToSync() bool {
 	return s.Noticeable() && (s.State == gates.Migrating || 2*len(log.Image.Topics) >= s.Cost.Topics)
 }
 
-// atTheBeginning: the plan whose steps make the first controller is still to be approved.
-func (e *evaluator) atTheBeginning() bool {
+// beforeProvisioning reports whether the plan that creates the controllers has yet to be approved.
+func (e *evaluator) beforeProvisioning() bool {
 	return e.seen && e.rec.state.Run == nil && !e.rec.state.Adopt && e.rec.state.Phase == cluster.Initial && !e.rec.state.Did(string(cluster.Initial))
 }
 
@@ -192,15 +191,16 @@ func (e *evaluator) beforeLoad() bool {
 
 // awaitsControllerRestart reports that the ZooKeeper-mode controller is the next broker to stop.
 func (e *evaluator) awaitsControllerRestart() bool {
-	step, open, ok := e.upcoming()
+	step, open, ok := e.upcomingStep()
 	return ok && (!open || phases.AwaitsAdmission(e.rec.state)) && slices.Contains(restartorder.GatesBefore(e.rec.state, step), gates.TopicIDsStored)
 }
 
-// needsTopics: the full scan of ZooKeeper runs only where parity is asked for.
+// needsTopics reports whether a full scan of ZooKeeper is needed, which is the case only for parity
+// checks.
 func (e *evaluator) needsTopics() bool {
 	p := e.rec.state.Phase
 	if e.rec.state.Run != nil && e.rec.state.Run.Plan.Revert {
-		return false // the open step asks for it by itself
+		return false // the open step requests the scan if it needs one
 	}
 	if e.rec.state.Run != nil {
 		switch e.rec.state.Run.Plan.Phase {
@@ -216,11 +216,12 @@ func (e *evaluator) needsTopics() bool {
 	return p == cluster.Load || p == cluster.Hybrid || p == cluster.DualWrite
 }
 
-// consoleAfter is how long a running node may log nothing before its own output is read.
+// consoleAfter is how long a started node may be unresponsive before its console output is read.
 const consoleAfter = 20 * time.Second
 
-// silentSinceStart are the nodes that the open step started, and that have exited or are slow to respond.
-func (e *evaluator) silentSinceStart() []int32 {
+// unresponsiveNodes returns the nodes that the open step started and that have exited or are slow
+// to respond.
+func (e *evaluator) unresponsiveNodes() []int32 {
 	var out []int32
 	for _, start := range e.rec.state.Starts() {
 		running, known := e.Snapshot.Running[*start.Node].Get()

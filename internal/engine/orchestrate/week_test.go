@@ -10,10 +10,9 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// A cluster that rests in dual-write leaves a few small entries in its journal,
-// however many brokers it has and however long it rests. `make nightly` lets it
-// rest for a week.
-func TestDaysInDualWriteGrowTheJournalByWhatHappened(t *testing.T) {
+// An idle cluster in dual-write adds only a few small journal entries, regardless of its size and
+// the duration. `make nightly` simulates a week.
+func TestJournal_StaysSmallDuringLongSoak(t *testing.T) {
 	skipLong(t)
 	days := time.Duration(7)
 	if sampled() > 1 {
@@ -23,8 +22,8 @@ func TestDaysInDualWriteGrowTheJournalByWhatHappened(t *testing.T) {
 		c, s := simcluster.New(simcluster.Options{Seed: 1, Soak: 8 * 24 * time.Hour}), simcluster.NewStore()
 		cfg := c.Migration()
 		r := beginWith(t, cfg, c, s, afterEntry, nil)
-		resting := func(st status.Status) bool { return st.Soak != nil && st.Soak.ElapsedSeconds > 60 }
-		if ok, last := r.attend(time.Hour, resting, func(st status.Status) deed {
+		soaking := func(st status.Status) bool { return st.Soak != nil && st.Soak.ElapsedSeconds > 60 }
+		if ok, last := r.attend(time.Hour, soaking, func(st status.Status) deed {
 			if st.RunStatus == status.NeedsApproval {
 				r.answer(st)
 			}

@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// classesFile names the archive of classes that this build of Java can use.
+// classesFile returns the name of the class data sharing archive for a Java build.
 func classesFile(javaVersion []byte) string {
 	sum := sha256.Sum256(javaVersion)
 	return "classes-" + hex.EncodeToString(sum[:6]) + ".jsa"
@@ -35,30 +35,31 @@ func ShareClasses(ctx context.Context, o Options, workload Workload) error {
 	if isUsable(ctx, java, jars, archive) {
 		return nil
 	}
-	aside, err := os.MkdirTemp(jars.Home, "classes-")
+	tmpDir, err := os.MkdirTemp(jars.Home, "classes-")
 	if err != nil {
 		return fmt.Errorf("share Kafka's classes: %w", err)
 	}
-	err = listClasses(ctx, Options{Version: jars.Version, Binary: o.Binary}, workload, aside)
+	err = listClasses(ctx, Options{Version: jars.Version, Binary: o.Binary}, workload, tmpDir)
 	if err == nil {
-		err = dumpClasses(ctx, java, jars, aside)
+		err = dumpClasses(ctx, java, jars, tmpDir)
 	}
 	if err == nil {
-		err = os.Rename(filepath.Join(aside, "archive"), archive)
+		err = os.Rename(filepath.Join(tmpDir, "archive"), archive)
 	}
-	if err := errors.Join(err, os.RemoveAll(aside)); err != nil {
+	if err := errors.Join(err, os.RemoveAll(tmpDir)); err != nil {
 		return fmt.Errorf("share Kafka's classes: %w", err)
 	}
 	return nil
 }
 
-// isUsable asks Java, which silently ignores an archive whose jars have moved.
+// isUsable tests the archive with -Xshare:on. By default, Java silently ignores an archive whose
+// JARs have moved.
 func isUsable(ctx context.Context, java string, jars Jars, archive string) bool {
 	return isFile(archive) && exec.CommandContext(ctx, java, "-Xshare:on", "-XX:+UseSerialGC", "-XX:SharedArchiveFile="+archive,
 		"-cp", filepath.Join(jars.Home, "libs", "*"), "-version").Run() == nil
 }
 
-// dumpClasses makes dir's file archive out of the lists there.
+// dumpClasses builds dir/archive from the class lists in dir.
 func dumpClasses(ctx context.Context, java string, jars Jars, dir string) error {
 	lists, err := filepath.Glob(filepath.Join(dir, "*.list"))
 	if err != nil {
@@ -72,15 +73,15 @@ func dumpClasses(ctx context.Context, java string, jars Jars, dir string) error 
 	if err != nil {
 		return err
 	}
-	said, err := exec.CommandContext(ctx, java, "-Xshare:dump", "-XX:+UseSerialGC", "-XX:SharedClassListFile="+all,
+	output, err := exec.CommandContext(ctx, java, "-Xshare:dump", "-XX:+UseSerialGC", "-XX:SharedClassListFile="+all,
 		"-XX:SharedArchiveFile="+filepath.Join(dir, "archive"), "-cp", filepath.Join(home, "libs", "*")).CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("java -Xshare:dump: %w: %s", err, bounded(said))
+		return fmt.Errorf("java -Xshare:dump: %w: %s", err, bounded(output))
 	}
 	return nil
 }
 
-// mergeLists writes each line of the lists once, in the order they first came.
+// mergeLists concatenates the lists and keeps only the first occurrence of each line.
 func mergeLists(lists []string, to string) error {
 	seen := map[string]bool{}
 	var merged strings.Builder

@@ -5,22 +5,22 @@ import (
 	"slices"
 )
 
-// What follows is what clients change through brokers. Each says whether anybody
-// rules the cluster who can take it.
+// The methods in this file simulate client requests. Those that change metadata report whether the
+// cluster has an active controller to apply the change.
 
-// CreateTopic makes a topic with settings of its own; one that is there stays as it is.
-func (c *Cluster) CreateTopic(spec Topic, settings map[string]string) (made, ruled bool) {
+// CreateTopic creates a topic with config overrides. An existing topic is not changed.
+func (c *Cluster) CreateTopic(spec Topic, configs map[string]string) (created, hasController bool) {
 	defer c.hold()()
 	if c.acting() == byNobody || c.topics[spec.Name] != nil {
 		return false, c.acting() != byNobody
 	}
 	c.makeTopic(spec)
-	c.topics[spec.Name].settings = settings
+	c.topics[spec.Name].settings = configs
 	return true, true
 }
 
-// DeleteTopic deletes one if it is there.
-func (c *Cluster) DeleteTopic(name string) (ruled bool) {
+// DeleteTopic deletes a topic if it exists.
+func (c *Cluster) DeleteTopic(name string) (hasController bool) {
 	defer c.hold()()
 	if c.acting() == byNobody {
 		return false
@@ -32,8 +32,8 @@ func (c *Cluster) DeleteTopic(name string) (ruled bool) {
 	return true
 }
 
-// SetTopic changes a setting of a topic.
-func (c *Cluster) SetTopic(name, key, value string) (there, ruled bool) {
+// SetTopic changes a topic config.
+func (c *Cluster) SetTopic(name, key, value string) (exists, hasController bool) {
 	defer c.hold()()
 	t := c.topics[name]
 	if c.acting() == byNobody || t == nil {
@@ -52,17 +52,17 @@ func (c *Cluster) SetTopic(name, key, value string) (there, ruled bool) {
 	return true, true
 }
 
-// Election is what became of one partition's.
+// Election is the result of a preferred leader election for one partition.
 type Election int
 
 const (
-	Moved  Election = iota // it has its preferred leader now
-	Had                    // it had it before, or is gone
-	Away                   // that replica is not in sync
-	Nobody                 // rules who could elect
+	Moved  Election = iota // the preferred replica became the leader
+	Had                    // the preferred replica was already the leader, or the partition does not exist
+	Away                   // the preferred replica is not in sync
+	Nobody                 // there is no active controller
 )
 
-// Elect gives partitions, by topic, their preferred leaders, all at one moment.
+// Elect runs preferred leader elections atomically for the given partitions of each topic.
 func (c *Cluster) Elect(topics map[string][]int32) map[string][]Election {
 	defer c.hold()()
 	out := map[string][]Election{}
@@ -83,22 +83,22 @@ func (c *Cluster) electOne(t *topic, number int) Election {
 		return Had
 	}
 	p := t.partitions[number]
-	first := p.replicas[0]
+	preferred := p.replicas[0]
 	switch {
-	case p.leader == first:
+	case p.leader == preferred:
 		return Had
-	case !slices.Contains(p.isr, first) || !c.willing(first, by):
+	case !slices.Contains(p.isr, preferred) || !c.willing(preferred, by):
 		return Away
 	}
 	c.wrote(t, p)
-	p.leader = first
+	p.leader = preferred
 	p.epoch++
 	return Moved
 }
 
-// Takes says whether a broker leads a partition, and whether all in sync replicas
-// would take a record.
-func (c *Cluster) Takes(name string, number, broker int32) (epoch int32, leads, enough bool) {
+// Takes reports whether a broker is the leader of a partition, and whether a write with acks=all
+// would succeed.
+func (c *Cluster) Takes(name string, number, broker int32) (epoch int32, isLeader, writable bool) {
 	defer c.still()()
 	t := c.topics[name]
 	if t == nil || int(number) >= len(t.partitions) {

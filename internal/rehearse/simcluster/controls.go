@@ -25,7 +25,7 @@ func (c *Cluster) ServerLog(id int32, most int) []string {
 	defer c.still()()
 	n, out := c.nodes[id], []string{}
 	for _, ln := range n.lines {
-		for _, text := range ln.printed(n) {
+		for _, text := range ln.render(n) {
 			out = append(out, ln.at.UTC().Format("[2006-01-02 15:04:05,000] ")+text)
 		}
 	}

@@ -101,7 +101,7 @@ func (c *Cluster) RemoveFlag(restart bool) (removed bool) {
 		n.edited, n.flagRemoved, removed = n.file, c.now, true
 		if restart && n.serves() && !n.proc.stopping {
 			n.end(c, true)
-			n.up(c)
+			n.bootInstantly(c)
 			n.proc.byHand = true
 		}
 	}
@@ -217,7 +217,7 @@ func (c *Cluster) Restore() {
 			n.proc.byHand = true
 		case (byHand || n.proc != nil && n.proc.flagless) && !n.proc.stopping && !bytes.Equal(n.proc.file, n.file.data):
 			n.end(c, true)
-			n.up(c)
+			n.bootInstantly(c)
 			n.proc.byHand = true
 		}
 	}

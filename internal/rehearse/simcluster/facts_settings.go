@@ -10,8 +10,8 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// settingFacts are what wanted brokers run with: their file as it was at their
-// start, and the dynamic settings above it.
+// settingFacts adds the effective configs of the requested brokers: the properties file as of their
+// start, overridden by the dynamic configs.
 func (c *Cluster) settingFacts(s *facts.Snapshot, want observe.Want, begun time.Time) {
 	s.Settings, s.LogDirs = map[int32]facts.Fact[[]facts.Setting]{}, map[int32]facts.Fact[[]string]{}
 	for _, n := range c.brokers() {
@@ -24,13 +24,13 @@ func (c *Cluster) settingFacts(s *facts.Snapshot, want observe.Want, begun time.
 		const source = "DescribeConfigs"
 		if c.secretive {
 			s.Settings[n.ID] = facts.Unknown[[]facts.Setting]("not authorized", source, begun)
-		} else if list, err := c.inForce(n); err == nil {
+		} else if list, err := c.effectiveConfigs(n); err == nil {
 			s.Settings[n.ID] = facts.Known(list, source, begun)
 		}
 	}
 }
 
-func (c *Cluster) inForce(n *node) ([]facts.Setting, error) {
+func (c *Cluster) effectiveConfigs(n *node) ([]facts.Setting, error) {
 	doc, err := configgen.Parse(n.proc.file)
 	if err != nil {
 		return nil, err
@@ -52,14 +52,14 @@ func (c *Cluster) inForce(n *node) ([]facts.Setting, error) {
 	return slices.DeleteFunc(list, func(s facts.Setting) bool { return n.proc.lost == s.Name }), nil
 }
 
-// LoseSetting lets a broker's next process run with Kafka's default of a setting,
-// whatever its file and the dynamic settings say, until that is set anew.
+// LoseSetting makes a broker's next process use Kafka's default for a config, ignoring its file and
+// the dynamic configs, until the config is set again.
 func (c *Cluster) LoseSetting(id int32, key string) {
 	defer c.hold()()
 	c.nodes[id].loses = key
 }
 
-// TellNoSettings lets brokers refuse to say what they run with, or no longer.
+// TellNoSettings controls whether brokers reject DescribeConfigs requests.
 func (c *Cluster) TellNoSettings(refuse bool) {
 	defer c.hold()()
 	c.secretive = refuse

@@ -7,15 +7,15 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// SetGateCommand has migrations.yaml name a command that is asked before each batch.
-func (c *Cluster) SetGateCommand(say func(batch []int32) (exit int, said string)) {
+// SetGateCommand configures a gates.command, which runs before each batch.
+func (c *Cluster) SetGateCommand(command func(batch []int32) (exit int, output string)) {
 	c.cfg.Gates.Command = []string{"may-restart", "{ids}"}
-	c.own = say
+	c.own = command
 }
 
 func (c *Cluster) gateCommandFact(s *facts.Snapshot, want observe.Want, begun time.Time) {
 	if len(want.Own) > 0 && c.own != nil {
-		exit, said := c.own(want.Own)
-		s.Own = facts.Known(facts.Own{Batch: want.Own, Exit: exit, Said: said}, "gates.command", begun)
+		exit, output := c.own(want.Own)
+		s.Own = facts.Known(facts.Own{Batch: want.Own, Exit: exit, Said: output}, "gates.command", begun)
 	}
 }

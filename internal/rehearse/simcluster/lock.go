@@ -11,19 +11,19 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// LockSession is how long ZooKeeper keeps the driver lock of a silent service.
+// LockSession is how long ZooKeeper keeps the lock of an unresponsive service.
 const LockSession = 10 * time.Second
 
 // driverLock is the ephemeral lock znode and the persistent journal marker.
 type driverLock struct {
 	holder *Life
-	marker journal.Entry // the newest entry with which a holder drove the cluster
+	marker journal.Entry // the newest entry with which a lock holder acted on the cluster
 	// active is the data directory of the newest service. Only its journal is checked by the rules.
 	active *Store
 }
 
-// Serve begins a run of the service that takes part in the driver lock. Several runs may
-// exist at once, each with its own data directory. The Life implements orchestrate.Lock.
+// Serve starts a run of the service that competes for the lock. Several runs may exist at once,
+// each with its own data directory. The Life implements orchestrate.Lock.
 func (c *Cluster) Serve(name string, s *Store) *Life {
 	l := c.Live(s, s)
 	l.name, l.store = name, s
@@ -58,7 +58,7 @@ func (l *Life) acquire() error {
 	if !c.zk.writable() {
 		return errNoZooKeeper
 	}
-	entries, _ := l.store.Read() // memory is always readable
+	entries, _ := l.store.Read() // the in-memory store never fails
 	holder, marker := c.lockHolder(), c.lock.marker
 	if marker.Seq > 0 && !containsEntry(entries, marker) {
 		stale := &execute.StaleError{Reason: "another service managed the cluster, and this copy of the journal does not contain its last entry"}
@@ -83,7 +83,7 @@ func containsEntry(entries []journal.Entry, e journal.Entry) bool {
 	return uint64(len(entries)) >= e.Seq && entries[e.Seq-1].Time.Equal(e.Time) && bytes.Equal(entries[e.Seq-1].Body, e.Body)
 }
 
-// Confirm proves that this service holds the lock.
+// Confirm verifies that this service holds the lock.
 func (l *Life) Confirm(context.Context) error { return l.within(l.acquire) }
 
 // Renew takes the lock if it is free, and reports its holder.

@@ -7,39 +7,39 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// What follows lets a cluster's nodes have real folders and commands: see
-// package simnodes. Who keeps them tells the cluster what was done there, and
-// writes down what it did.
+// The methods in this file let package simnodes back the simulated nodes with real directories and
+// commands. That package forwards host operations to the cluster, and writes the resulting state to
+// disk.
 
-// News is what a node's machine shows of it.
+// News is the state of a node as seen on its host.
 type News struct {
 	Node      int32
 	Runs      bool     // its process exists
-	Clean     bool     // the newest process ended by a clean shutdown
-	Formatted bool     // its folders are, as far as the cluster knows
-	Lines     []string // of Kafka's log since the last look, without their times
+	Clean     bool     // the last process shut down cleanly
+	Formatted bool     // the simulator considers its log directories formatted
+	Lines     []string // server log lines since the last call, without timestamps
 }
 
-// News tells of each node, with what it logged after so many entries of its log.
-// What a node that is gone logged last is told no later than its end.
-func (c *Cluster) News(heard map[int32]int) []News {
+// News returns the state of each node and the log entries after its cursor, and advances the
+// cursors. The last lines of a process are reported no later than its exit.
+func (c *Cluster) News(cursors map[int32]int) []News {
 	defer c.still()()
 	out := make([]News, 0, len(c.cfg.Nodes))
 	for _, cfg := range c.cfg.Nodes {
 		n := c.nodes[cfg.ID]
 		v := News{Node: n.ID, Runs: n.proc != nil, Clean: n.clean, Formatted: n.meta != nil}
-		for _, ln := range n.lines[heard[n.ID]:] {
-			v.Lines = append(v.Lines, ln.printed(n)...)
+		for _, ln := range n.lines[cursors[n.ID]:] {
+			v.Lines = append(v.Lines, ln.render(n)...)
 		}
-		heard[n.ID] = len(n.lines)
+		cursors[n.ID] = len(n.lines)
 		out = append(out, v)
 	}
 	return out
 }
 
-// Install gives a node that has run with its file for long another one.
+// Install replaces a node's properties file, as if the node had been started with it.
 func (c *Cluster) Install(id int32, file []byte) error {
-	return c.on(id, func(n *node) error {
+	return c.withNode(id, func(n *node) error {
 		n.file = newContent(file, n.Role)
 		if n.proc != nil && n.file.bad == nil {
 			n.proc.file, n.proc.mode, n.proc.level = n.file.data, n.file.mode, n.file.level
@@ -48,10 +48,10 @@ func (c *Cluster) Install(id int32, file []byte) error {
 	})
 }
 
-// Start is a start command that finds this file, nil for none, and folders that
-// are formatted or not. A node that runs is left alone.
+// Start simulates a start command with the given properties file (nil if it is missing) and log
+// directory state. It does nothing if the node is running.
 func (c *Cluster) Start(id int32, file []byte, formatted bool) error {
-	return c.on(id, func(n *node) error {
+	return c.withNode(id, func(n *node) error {
 		if n.proc != nil {
 			return nil
 		}
@@ -67,14 +67,14 @@ func (c *Cluster) Start(id int32, file []byte, formatted bool) error {
 	})
 }
 
-// Stop is a stop command: the process ends later.
+// Stop simulates a stop command. The process exits later.
 func (c *Cluster) Stop(id int32) error {
-	return c.on(id, func(n *node) error { n.stopCommand(c); return nil })
+	return c.withNode(id, func(n *node) error { n.stopCommand(c); return nil })
 }
 
-// Kill ends a process at once.
+// Kill terminates a process immediately.
 func (c *Cluster) Kill(id int32) error {
-	return c.on(id, func(n *node) error {
+	return c.withNode(id, func(n *node) error {
 		if n.proc != nil {
 			n.end(c, false)
 		}
@@ -82,9 +82,9 @@ func (c *Cluster) Kill(id int32) error {
 	})
 }
 
-// Lose takes the folder of a controller that does not run.
+// Lose deletes the log directory of a stopped controller.
 func (c *Cluster) Lose(id int32) error {
-	return c.on(id, func(n *node) error {
+	return c.withNode(id, func(n *node) error {
 		if n.Role == cluster.Controller && n.proc == nil {
 			c.forget(n)
 		}
@@ -92,10 +92,9 @@ func (c *Cluster) Lose(id int32) error {
 	})
 }
 
-// Format is `kafka-storage format` of folders that hold nothing; it answers the
-// id that the folder has from now on.
-func (c *Cluster) Format(id int32, clusterID, release string) (folder string, err error) {
-	err = c.on(id, func(n *node) error {
+// Format simulates `kafka-storage format` on empty directories and returns the new directory ID.
+func (c *Cluster) Format(id int32, clusterID, release string) (directoryID string, err error) {
+	err = c.withNode(id, func(n *node) error {
 		level, err := configgen.FeatureLevel(release)
 		if err != nil {
 			return err
@@ -105,13 +104,13 @@ func (c *Cluster) Format(id int32, clusterID, release string) (folder string, er
 		}
 		c.forget(n)
 		n.format(clusterID, level)
-		folder = n.meta.directoryID
+		directoryID = n.meta.directoryID
 		return nil
 	})
-	return folder, err
+	return directoryID, err
 }
 
-func (c *Cluster) on(id int32, do func(*node) error) error {
+func (c *Cluster) withNode(id int32, do func(*node) error) error {
 	defer c.hold()()
 	n, ok := c.nodes[id]
 	if !ok {
@@ -120,5 +119,5 @@ func (c *Cluster) on(id int32, do func(*node) error) error {
 	return do(n)
 }
 
-// ClusterID is the id of the cluster.
+// ClusterID returns the ID of the cluster.
 func (c *Cluster) ClusterID() string { return c.id }

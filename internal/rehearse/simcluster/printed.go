@@ -6,14 +6,14 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// before says from which state a migration comes to another.
-var before = map[cluster.MigrationState]cluster.MigrationState{
+// previousState maps each migration state to its predecessor.
+var previousState = map[cluster.MigrationState]cluster.MigrationState{
 	cluster.StateNone: cluster.StateNone, cluster.StatePreMigration: cluster.StateNone,
 	cluster.StateMigration: cluster.StatePreMigration, cluster.StatePostMigration: cluster.StateMigration,
 }
 
-// printed is an entry of a node's log in Kafka's own words.
-func (ln line) printed(n *node) []string {
+// render formats a server log entry as Kafka prints it.
+func (ln line) render(n *node) []string {
 	one := func(format string, args ...any) []string { return []string{fmt.Sprintf(format, args...)} }
 	server := "KafkaServer"
 	switch {
@@ -42,7 +42,7 @@ func (ln line) printed(n *node) []string {
 		}
 		return last
 	case lineState:
-		return one("INFO [QuorumController id=%d] Replayed a ZkMigrationStateRecord changing the migration state from %s to %s. (org.apache.kafka.controller.FeatureControlManager)", n.ID, before[ln.state], ln.state)
+		return one("INFO [QuorumController id=%d] Replayed a ZkMigrationStateRecord changing the migration state from %s to %s. (org.apache.kafka.controller.FeatureControlManager)", n.ID, previousState[ln.state], ln.state)
 	case lineCopyDone:
 		return []string{fmt.Sprintf("INFO [KRaftMigrationDriver id=%d] Completed migration of metadata from ZooKeeper to KRaft. (org.apache.kafka.metadata.migration.KRaftMigrationDriver)", n.ID),
 			fmt.Sprintf("INFO [KRaftMigrationDriver id=%d] Finished initial migration of ZK metadata to KRaft in 1595794 ns. (org.apache.kafka.metadata.migration.KRaftMigrationDriver)", n.ID)}
@@ -56,7 +56,7 @@ func (ln line) printed(n *node) []string {
 		return one("ERROR %s (kafka.server.DynamicBrokerConfig)", ln.text)
 	case lineFault:
 		return one("ERROR Encountered quorum controller fault: %s (org.apache.kafka.server.fault.LoggingFaultHandler)", ln.text)
-	default: // what a process dies of
+	default: // a fatal error
 		return one("ERROR Exiting Kafka due to fatal exception: %s (kafka.Kafka$)", ln.text)
 	}
 }

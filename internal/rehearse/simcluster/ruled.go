@@ -2,37 +2,38 @@ package simcluster
 
 import "slices"
 
-// ruled is what the acting controller knew when it last saw to each partition.
-// While that holds, only partitions that moved meanwhile need another look: in a
-// large cluster thousands of replicas come back one by one.
+// ruled caches the active controller's view at its last pass over all partitions. While that view
+// is unchanged, only the partitions in moved are evaluated again. This matters in a large cluster,
+// where thousands of replicas rejoin the ISR one at a time.
 type ruled struct {
 	by      actor
 	changes int
-	brokers []standing
+	brokers []brokerState
 	moved   []follower
 }
 
-// standing is all of a broker that decides on leaders and in sync replicas.
-type standing struct {
-	serial                                                 int // of its process; 0: none
+// brokerState contains the properties of a broker that affect leaders and ISRs.
+type brokerState struct {
+	serial                                                 int // identifies the process; 0 if there is none
 	alive, drained, ready, stopping, freezes, slow, frozen bool
 }
 
-// same says whether it still holds, and notes what does now.
+// same reports whether the cached view is still valid, and stores the current controller and broker
+// states.
 func (r *ruled) same(c *Cluster, by actor) bool {
-	now := make([]standing, len(c.brokers()))
+	current := make([]brokerState, len(c.brokers()))
 	for i, n := range c.brokers() {
-		now[i] = standing{alive: c.alive(n.ID, by), slow: n.slow, frozen: n.frozen}
+		current[i] = brokerState{alive: c.alive(n.ID, by), slow: n.slow, frozen: n.frozen}
 		if p := n.proc; p != nil {
-			now[i].serial, now[i].drained, now[i].ready, now[i].stopping, now[i].freezes = p.serial, p.drained, p.ready, p.stopping, p.freezes
+			current[i].serial, current[i].drained, current[i].ready, current[i].stopping, current[i].freezes = p.serial, p.drained, p.ready, p.stopping, p.freezes
 		}
 	}
-	same := r.by == by && r.changes == c.changes && slices.Equal(r.brokers, now)
-	r.by, r.brokers = by, now
+	same := r.by == by && r.changes == c.changes && slices.Equal(r.brokers, current)
+	r.by, r.brokers = by, current
 	return same
 }
 
-// move notes that a partition alone changed since so many changes.
+// move records that only one partition has changed since the change counter had the value since.
 func (r *ruled) move(c *Cluster, f follower, since int) {
 	r.moved = append(r.moved, f)
 	if r.changes == since {

@@ -20,9 +20,9 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-func is4(version string) bool { return cluster.Series(version) == cluster.Series4 }
+func isKafka4(version string) bool { return cluster.Series(version) == cluster.Series4 }
 
-// journey gives every node software, and ZooKeeper its commands.
+// journey configures an upgrade: install commands for every node, and stop commands for ZooKeeper.
 func (o Options) journey(m *config.Migration) {
 	kafka4 := cmp.Or(o.To, release.Newest)
 	m.Kafka.Version, m.Route = o.From, cmp.Or(o.Route, config.Documented)
@@ -39,9 +39,9 @@ func (o Options) journey(m *config.Migration) {
 	}
 }
 
-// supported are the highest levels of features that a version runs with.
+// supported returns the highest feature levels that a Kafka version supports.
 func supported(version string) map[string]int16 {
-	if is4(version) {
+	if isKafka4(version) {
 		return map[string]int16{cluster.MetadataVersion: release.NewestLevel, cluster.KRaftVersion: 1, "group.version": 1, "transaction.version": 2}
 	}
 	level, _ := configgen.FeatureLevel(version)
@@ -54,21 +54,21 @@ func (q *quorum) finalized() map[string]int16 {
 	return out
 }
 
-// startsWith judges the software and the file of a new process together.
+// startsWith validates the combination of Kafka version and properties file for a new process.
 func (c *Cluster) startsWith(n *node) error {
 	p := n.proc
-	wrong := func(text string) {
+	reportViolation := func(text string) {
 		c.rules.disaster(fmt.Sprintf("node %d starts with Kafka %s %s", n.ID, p.version, text))
 	}
 	switch {
-	case is4(p.version) && c.quorum.state != cluster.StatePostMigration:
-		wrong("before the migration has ended")
+	case isKafka4(p.version) && c.quorum.state != cluster.StatePostMigration:
+		reportViolation("before the migration has ended")
 	case p.mode == cluster.KRaft && supported(p.version)[cluster.MetadataVersion] < c.quorum.level, configgen.Outgrew(p.file, p.version):
-		wrong("after its version was raised")
-	case is4(p.version) && n.broker() && slices.ContainsFunc(c.controllers(), func(o *node) bool { return !is4(o.software) }):
-		wrong("before the controllers")
+		reportViolation("after its version was raised")
+	case isKafka4(p.version) && n.broker() && slices.ContainsFunc(c.controllers(), func(o *node) bool { return !isKafka4(o.software) }):
+		reportViolation("before the controllers")
 	case n.broker() && p.mode != cluster.KRaft && configgen.Pinned(p.file) == "" && cluster.Series(p.version) != cluster.Series(c.cfg.Kafka.Version):
-		wrong("and raises its protocol version unasked")
+		reportViolation("and raises its protocol version unasked")
 	case n.installs == StartsNot && p.version != n.works:
 		return errors.New("fatal error during startup")
 	}
@@ -111,7 +111,7 @@ func (l *Life) upgrading(ctx context.Context, t execute.Task) (execute.Result, e
 			c.requestsLogged = time.Time{}
 		case plan.RaiseFeature:
 			l.disrupts(t, nil)
-			return c.raise(a.Feature, a.Level)
+			return c.raiseFeature(a.Feature, a.Level)
 		case plan.LastBackup:
 			if !c.zk.writable() {
 				return errors.New("connection loss")
@@ -141,7 +141,7 @@ func (c *Cluster) install(n *node, version string) error {
 	return nil
 }
 
-func (c *Cluster) raise(feature string, level int16) error {
+func (c *Cluster) raiseFeature(feature string, level int16) error {
 	for _, n := range c.nodes {
 		if supported(n.software)[feature] < level {
 			return fmt.Errorf("%s does not support level %d of %s", n.Name(), level, feature)
@@ -158,22 +158,22 @@ func (c *Cluster) raise(feature string, level int16) error {
 	return nil
 }
 
-// InstallFault is what goes wrong with a node's new software.
+// InstallFault is a simulated failure of a node's Kafka installation.
 type InstallFault int
 
-// Faults of software.
+// Installation faults.
 const (
 	Works       InstallFault = iota
-	NotThere                 // and who asks is told so
-	Fails                    // the command does
-	DoesNothing              // the command succeeds, and the node keeps what it has
-	StartsNot                // no process lives with another version than the one it had
+	NotThere                 // the binaries are missing, which the check before the installation detects
+	Fails                    // the install command fails
+	DoesNothing              // the install command succeeds but does not change the version
+	StartsNot                // the node fails to start with any other version than its previous one
 )
 
-// BreakInstall says how a node's software behaves from now on.
-func (c *Cluster) BreakInstall(id int32, how InstallFault) {
+// BreakInstall sets the fault for a node's subsequent installations.
+func (c *Cluster) BreakInstall(id int32, fault InstallFault) {
 	defer c.hold()()
-	c.nodes[id].installs, c.nodes[id].works = how, c.nodes[id].software
+	c.nodes[id].installs, c.nodes[id].works = fault, c.nodes[id].software
 }
 
 // Reject makes every upgrade action of these kinds fail without an effect.
@@ -182,7 +182,7 @@ func (c *Cluster) Reject(kinds ...plan.ActionKind) {
 	c.rejected = kinds
 }
 
-// SetOldClients says which client IDs use requests that Kafka 4.x rejects.
+// SetOldClients sets the IDs of the clients that send requests that Kafka 4.x rejects.
 func (c *Cluster) SetOldClients(ids ...string) {
 	defer c.hold()()
 	c.oldClients = ids
@@ -202,22 +202,22 @@ func (c *Cluster) oldClientFacts(s *facts.Snapshot, begun time.Time) {
 	s.OldClients = facts.Known(seen, "request logs", begun)
 }
 
-// SetZooKeeperClients says from which addresses other programs have a session at ZooKeeper.
+// SetZooKeeperClients sets the addresses of other applications that have a ZooKeeper session.
 func (c *Cluster) SetZooKeeperClients(addresses ...string) {
 	defer c.hold()()
 	c.zk.guests = addresses
 }
 
-// Arrived is what a journey has changed.
+// Arrived is the part of the cluster state that an upgrade changes.
 type Arrived struct {
-	Versions  []string // that nodes run, each once
+	Versions  []string // distinct versions of the running nodes
 	Features  map[string]int16
-	ZooKeeper bool // a server runs
-	// RequestsLogged: the request logger has not been restored.
+	ZooKeeper bool // at least one server is running
+	// RequestsLogged is true if the level of the request logger has not been restored.
 	RequestsLogged bool
 }
 
-// Arrived says it of the present.
+// Arrived returns the current upgrade state.
 func (c *Cluster) Arrived() Arrived {
 	defer c.still()()
 	out := Arrived{Features: c.quorum.finalized(), ZooKeeper: slices.Contains(c.zk.members, true), RequestsLogged: !c.requestsLogged.IsZero()}

@@ -8,10 +8,11 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-// Nodes that answer in protocols instead of facts ask here. What is handed out
-// nobody changes.
+// The methods in this file back the simulated nodes that serve wire protocols instead of facts. The
+// returned values must not be modified.
 
-// Answering says which process of a node answers now; 0: none.
+// Answering returns the serial number of the node's process, or 0 if the node is not serving
+// requests.
 func (c *Cluster) Answering(id int32) (serial int) {
 	defer c.still()()
 	if n := c.nodes[id]; n.serves() {
@@ -20,13 +21,13 @@ func (c *Cluster) Answering(id int32) (serial int) {
 	return 0
 }
 
-// API is what a node says of itself.
+// API returns a node's ApiVersions response.
 func (c *Cluster) API(id int32) facts.Fact[facts.API] {
 	defer c.still()()
 	return c.apiFact(c.nodes[id], c.now)
 }
 
-// Quorum is what the controllers answer: Quorum and Log of a snapshot.
+// Quorum returns a snapshot with only the controllers' facts, Quorum and Log.
 func (c *Cluster) Quorum() facts.Snapshot {
 	defer c.still()()
 	c.follow()
@@ -35,30 +36,31 @@ func (c *Cluster) Quorum() facts.Snapshot {
 	return s
 }
 
-// Write moves the high watermark on to an offset: records that say what the
-// cluster does in one step may need more room than the step took.
+// Write advances the high watermark to an offset. The metadata records that encode a simulated
+// change may need more offsets than the simulation assigned.
 func (c *Cluster) Write(upTo int64) {
 	defer c.still()()
 	c.quorum.highWatermark = max(c.quorum.highWatermark, upTo)
 }
 
-// Topics is what brokers know of topics.
+// Topics is the brokers' topic metadata.
 type Topics struct {
-	Changes    int // another number, other topics
+	Changes    int // increases whenever the metadata changes
 	Partitions []facts.Partition
 	Topics     map[string]kraftlog.Topic
 	MinISR     map[string]int
 	Configs    map[string]map[string]string
 }
 
-// Topics answers what any live broker says.
+// Topics returns the metadata that any live broker would serve.
 func (c *Cluster) Topics() Topics {
 	defer c.still()()
 	d := c.describe()
 	return Topics{Changes: d.changes, Partitions: d.partitions, Topics: d.topics, MinISR: d.minISR, Configs: d.configs}
 }
 
-// Controller is the broker that rules, 0 where a quorum or nobody does.
+// Controller returns the ID of the active ZooKeeper-mode controller, or 0 if a KRaft controller or
+// no controller is active.
 func (c *Cluster) Controller() int32 {
 	defer c.still()()
 	if c.acting() != byZooKeeper {
@@ -67,10 +69,10 @@ func (c *Cluster) Controller() int32 {
 	return c.zk.holder.id
 }
 
-// Tree is what ZooKeeper holds.
+// Tree is the content of ZooKeeper.
 type Tree struct {
 	Writable   bool
-	Serving    []bool // each member
+	Serving    []bool // by ensemble member
 	ClusterID  string
 	Holder     facts.Holder
 	Epoch      int
@@ -80,7 +82,7 @@ type Tree struct {
 	Topics     Stored
 }
 
-// Tree answers the znodes of a migration.
+// Tree returns the znodes that are relevant to a migration.
 func (c *Cluster) Tree() Tree {
 	defer c.still()()
 	z := &c.zk
@@ -88,48 +90,48 @@ func (c *Cluster) Tree() Tree {
 		Migration: z.migrationView(), Registered: c.registeredView(), Dynamic: c.dynamic, Topics: Stored{z.topics, c.mirrored}}
 }
 
-// Stored are the topics in ZooKeeper at one moment.
+// Stored is a snapshot of the topics in ZooKeeper.
 type Stored struct {
-	topics map[string]*topic // mirror replaces the map and all in it
-	mark   int
+	topics     map[string]*topic // immutable; mirror replaces the map and its values
+	generation int
 }
 
 // StoredPartition is a partition's state znode.
 type StoredPartition struct {
 	Replicas, ISR   []int32
-	Leader          int32 // -1: none
+	Leader          int32 // -1 if there is no leader
 	LeaderEpoch     int32
 	ControllerEpoch int
-	Changes         int32 // its version
+	Changes         int32 // the znode version
 }
 
-// Difference hears what changed since an earlier moment.
+// Difference receives the changes between two snapshots.
 type Difference struct {
 	Gone      func(topic string)
 	Topic     func(topic, id string, partitions []StoredPartition, configs map[string]string)
 	Partition func(topic string, number int, p StoredPartition)
 }
 
-// Since tells what is new since an earlier moment; Topic is called for what is
-// new or has other settings, and before Partition.
+// Since reports the changes since an earlier snapshot. Topic is called for each new or reconfigured
+// topic, before the Partition calls for that topic.
 func (s Stored) Since(old Stored, d Difference) {
-	if s.mark == old.mark && len(s.topics) == len(old.topics) {
+	if s.generation == old.generation && len(s.topics) == len(old.topics) {
 		return
 	}
 	for name, t := range old.topics {
-		if now := s.topics[name]; now == nil || now.id != t.id {
+		if current := s.topics[name]; current == nil || current.id != t.id {
 			d.Gone(name)
 		}
 	}
 	for name, t := range s.topics {
-		was := old.topics[name]
-		if was == t {
+		previous := old.topics[name]
+		if previous == t {
 			continue
 		}
-		if was != nil && was.id != t.id {
-			was = nil
+		if previous != nil && previous.id != t.id {
+			previous = nil
 		}
-		if was == nil || was.marker != t.marker || len(was.partitions) != len(t.partitions) {
+		if previous == nil || previous.marker != t.marker || len(previous.partitions) != len(t.partitions) {
 			all := make([]StoredPartition, len(t.partitions))
 			for i, p := range t.partitions {
 				all[i] = p.stored()
@@ -137,7 +139,7 @@ func (s Stored) Since(old Stored, d Difference) {
 			d.Topic(name, t.id, all, t.overrides())
 		}
 		for i, p := range t.partitions {
-			if was == nil || i >= len(was.partitions) || was.partitions[i].changes != p.changes {
+			if previous == nil || i >= len(previous.partitions) || previous.partitions[i].changes != p.changes {
 				d.Partition(name, i, p.stored())
 			}
 		}
@@ -161,13 +163,14 @@ func (t *topic) overrides() map[string]string {
 	return out
 }
 
-// Release lets go of /controller, as if somebody had deleted it.
+// Release simulates the deletion of /controller.
 func (c *Cluster) Release() {
 	defer c.hold()()
 	c.release()
 }
 
-// release also ends a thread in the brokers that are to lose it by this.
+// release deletes /controller and arms the fault that kills the ISR update thread in the brokers
+// that are set to freeze.
 func (c *Cluster) release() {
 	c.zk.holder = nil
 	for _, n := range c.brokers() {
@@ -189,13 +192,13 @@ func (c *Cluster) Raise(epoch int) {
 	c.zk.epoch = epoch
 }
 
-// Now is the cluster's time.
+// Now returns the simulated time.
 func (c *Cluster) Now() time.Time {
 	defer c.still()()
 	return c.now
 }
 
-// Serving are the brokers that serve, in order.
+// Serving returns the IDs of the brokers that are serving requests, in order.
 func (c *Cluster) Serving() []int32 {
 	defer c.still()()
 	var out []int32
@@ -207,12 +210,13 @@ func (c *Cluster) Serving() []int32 {
 	return out
 }
 
-// Settings are what a broker says it runs with; ok is false when it may not tell.
+// Settings returns a broker's effective configs. ok is false if the broker is down or rejects the
+// request.
 func (c *Cluster) Settings(id int32) (list []facts.Setting, ok bool) {
 	defer c.still()()
 	if c.secretive || !c.nodes[id].serves() {
 		return nil, false
 	}
-	list, err := c.inForce(c.nodes[id])
+	list, err := c.effectiveConfigs(c.nodes[id])
 	return list, err == nil
 }

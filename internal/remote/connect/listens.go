@@ -7,8 +7,8 @@ import (
 	"syscall"
 )
 
-// Listens says whether a port is open: a refused connection is no, any other that
-// fails is no answer.
+// Listens reports whether a port is open. A refused connection returns false, and any other failure
+// returns an error.
 func Listens(ctx context.Context, address string) (bool, error) {
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", address)

@@ -23,7 +23,7 @@ func Console(ctx context.Context, host remote.Node, n config.Node) (string, erro
 	if err != nil && len(n.Logs.Files) > 0 {
 		log.Source = path.Join(path.Dir(n.Logs.Files[0]), "kafkaServer.out")
 		var data []byte
-		data, err = lastBytesOf(ctx, host, log.Source, lastBytes)
+		data, err = readLastBytes(ctx, host, log.Source, lastBytes)
 		log.Text = string(data)
 	}
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"migrator/internal/remote"
 )
 
-// lastBytes of a log file are enough for what a person reads of it.
+// lastBytes is how much of the end of a log file is read for display.
 const lastBytes = 64 << 10
 
 // LastLines are the newest lines of one log file.
@@ -19,16 +19,16 @@ type LastLines struct {
 	Lines []string `json:"lines"` // oldest first, without secrets and control characters
 }
 
-// Last reads the newest lines of a node's log file, at most so many.
-func Last(ctx context.Context, n remote.Node, path string, most int) (LastLines, error) {
+// Last reads up to limit lines from the end of a node's log file.
+func Last(ctx context.Context, n remote.Node, path string, limit int) (LastLines, error) {
 	out := LastLines{Path: path, Lines: []string{}}
-	data, err := lastBytesOf(ctx, n, path, lastBytes)
+	data, err := readLastBytes(ctx, n, path, lastBytes)
 	if err != nil {
 		return out, err
 	}
 	lines := bytes.Split(bytes.TrimRight(data, "\n"), []byte("\n"))
-	if len(lines) > most {
-		lines = lines[len(lines)-most:]
+	if len(lines) > limit {
+		lines = lines[len(lines)-limit:]
 	}
 	for _, line := range bytes.Split([]byte(configgen.RedactText(string(bytes.Join(lines, []byte("\n"))))), []byte("\n")) {
 		out.Lines = append(out.Lines, sanitize.Truncate(string(line), 1000))
@@ -36,25 +36,25 @@ func Last(ctx context.Context, n remote.Node, path string, most int) (LastLines,
 	return out, nil
 }
 
-// lastBytesOf reads the whole lines within the last bytes of a file.
-func lastBytesOf(ctx context.Context, n remote.Node, path string, size int64) ([]byte, error) {
+// readLastBytes returns the complete lines within the last size bytes of a file.
+func readLastBytes(ctx context.Context, n remote.Node, path string, size int64) ([]byte, error) {
 	end, err := n.Tail(ctx, path, remote.Cursor{FromEnd: true})
 	if err != nil || end.Missing {
-		return nil, noLog(path, err)
+		return nil, logReadError(path, err)
 	}
 	from := end.Next
 	from.Offset, from.Mark = max(0, from.Offset-size), ""
 	tail, err := n.Tail(ctx, path, from)
 	if err != nil {
-		return nil, noLog(path, err)
+		return nil, logReadError(path, err)
 	}
-	if from.Offset > 0 { // it began in the middle of a line
+	if from.Offset > 0 { // the read may have started in the middle of a line
 		_, tail.Data, _ = bytes.Cut(tail.Data, []byte("\n"))
 	}
 	return tail.Data, nil
 }
 
-func noLog(path string, err error) error {
+func logReadError(path string, err error) error {
 	if err == nil {
 		return fmt.Errorf("%s does not exist", path)
 	}

@@ -10,7 +10,7 @@ import (
 	"migrator/internal/remote"
 )
 
-func TestTheNewestLinesOfALog(t *testing.T) {
+func TestLast_ReturnsNewestLinesSanitized(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "server.log")
 	var all strings.Builder
 	for i := range 5000 {

@@ -1,7 +1,7 @@
 package noderead
 
-// Line is a message of Kafka's that people search for as they find it in a log: what
-// it means in a migration, and what to do.
+// Line documents a Kafka log message: its searchable text, its meaning during a migration, and the
+// remedy.
 type Line struct {
 	Kind  Kind
 	Text  string
@@ -9,8 +9,8 @@ type Line struct {
 	Do    string
 }
 
-// Lines explain each kind of message that is no good news, those that come while the
-// controllers start first, then the copy, the brokers, the failovers and the ways back.
+// Lines explains each kind of message that can indicate a problem, in this order: controller
+// startup, metadata migration, brokers, failovers and reverts.
 func Lines() []Line {
 	return []Line{
 		{StartRace, "Should not have ZK migrations enabled on a cluster running metadata.version 3.0-IV1",

@@ -2,9 +2,9 @@ package noderead
 
 import "testing"
 
-// The manual must explain what the program knows as bad news, and each line must be one
-// that Kafka prints, as far as the program can tell.
-func TestEachBadLineIsExplained(t *testing.T) {
+// The manual must explain every kind of message that indicates a problem, and the parser must
+// recognize each example.
+func TestLines_ExplainEveryProblemKind(t *testing.T) {
 	explained := map[Kind]bool{}
 	for _, l := range Lines() {
 		explained[l.Kind] = true

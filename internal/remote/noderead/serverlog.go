@@ -40,7 +40,7 @@ func fileLog(ctx context.Context, host remote.Node, n config.Node, path string, 
 	log := ServerLog{Source: path, Running: running}
 	info, err := host.Stat(ctx, path)
 	if err != nil || !info.Exists {
-		return log, noLog(path, err)
+		return log, logReadError(path, err)
 	}
 	if running { // by the node's clock, which also set the modification time
 		res, err := host.Run(ctx, []string{"date", "+%s"})
@@ -61,7 +61,7 @@ func fileLog(ctx context.Context, host remote.Node, n config.Node, path string, 
 			}
 		}
 	}
-	data, err := lastBytesOf(ctx, host, path, causeBytes)
+	data, err := readLastBytes(ctx, host, path, causeBytes)
 	log.Text = string(data)
 	return log, err
 }

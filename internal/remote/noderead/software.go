@@ -13,17 +13,17 @@ import (
 	"migrator/internal/remote"
 )
 
-// Software asks a node whether what installs a version, and what takes it back, would
-// find what they need. It changes nothing.
-func Software(ctx context.Context, machine remote.Node, s config.Software) (facts.Present, error) {
+// Software checks that a node has the files or packages that the install and revert commands need.
+// It changes nothing.
+func Software(ctx context.Context, host remote.Node, s config.Software) (facts.Present, error) {
 	var out facts.Present
-	own := [][]string{s.Present}
+	installChecks := [][]string{s.Present}
 	if len(s.Present) == 0 {
-		own = questions(s.Install)
+		installChecks = presenceChecks(s.Install)
 	}
-	out.Asked = len(own) > 0
-	for _, argv := range slices.Concat(own, questions(s.Back)) {
-		res, err := machine.Run(ctx, argv)
+	out.Asked = len(installChecks) > 0
+	for _, argv := range slices.Concat(installChecks, presenceChecks(s.Back)) {
+		res, err := host.Run(ctx, argv)
 		if err != nil {
 			return out, err
 		}
@@ -35,9 +35,9 @@ func Software(ctx context.Context, machine remote.Node, s config.Software) (fact
 	return out, nil
 }
 
-// questions are commands that exit 0 where the given one would find its source; none
-// where that cannot be told from it.
-func questions(argv []string) [][]string {
+// presenceChecks returns commands that exit with 0 if the source of an install command exists. It
+// returns nil if it does not recognize the command.
+func presenceChecks(argv []string) [][]string {
 	if link, ok := LinkOf(argv); ok {
 		return [][]string{{"test", "-e", link.Target}}
 	}
@@ -70,7 +70,7 @@ func questions(argv []string) [][]string {
 // none, and words are its arguments without options.
 func firstCommand(argv []string) (command []string, at int, words []string) {
 	if len(argv) == 3 && argv[1] == "-c" && !strings.ContainsAny(argv[2], "$`'\"*?;|<>(\\\n") {
-		first, _, _ := strings.Cut(argv[2], "&&") // what follows may need what this one brings
+		first, _, _ := strings.Cut(argv[2], "&&") // later commands may depend on files that the first one creates
 		return firstCommand(strings.Fields(first))
 	}
 	at = slices.IndexFunc(argv, func(a string) bool {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestWhatAnInstallNeedsIsToldByItsCommand(t *testing.T) {
+func TestPresenceChecks_AreDerivedFromInstallCommand(t *testing.T) {
 	for command, want := range map[string]string{
 		"sudo -n ln -sfn /opt/kafka-4.1.1 /opt/kafka":    "[[test -e /opt/kafka-4.1.1]]",
 		"/bin/ln -sfn kafka-4.1.1 /opt/kafka":            "[[test -e /opt/kafka-4.1.1]]",
@@ -23,7 +23,7 @@ func TestWhatAnInstallNeedsIsToldByItsCommand(t *testing.T) {
 		if script, ok := strings.CutPrefix(command, "sh -c "); ok {
 			argv = []string{"sh", "-c", script}
 		}
-		if got := fmt.Sprint(questions(argv)); got != want {
+		if got := fmt.Sprint(presenceChecks(argv)); got != want {
 			t.Errorf("%s: %s, want %s", command, got, want)
 		}
 	}

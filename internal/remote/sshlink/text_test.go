@@ -10,8 +10,8 @@ import (
 	"migrator/internal/remote/sshtest"
 )
 
-// Each of these was "ssh: no key found".
-func TestAFileThatIsNoPrivateKeyIsNamedForWhatItIs(t *testing.T) {
+// The SSH library reports only "ssh: no key found" for such files.
+func TestReadKey_ExplainsWrongFileType(t *testing.T) {
 	dir := t.TempDir()
 	good := filepath.Join(dir, "good")
 	sshtest.NewKey(t, good)
@@ -23,7 +23,7 @@ func TestAFileThatIsNoPrivateKeyIsNamedForWhatItIs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, row := range map[string]struct{ text, says string }{
+	for name, tt := range map[string]struct{ text, want string }{
 		"saved on Windows":   {"\ufeff" + strings.ReplaceAll(string(key), "\n", "\r\n"), ""},
 		"empty":              {" \r\n", "it is empty"},
 		"PuTTY's":            {"PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n", "a PuTTY key: export it as an OpenSSH key"},
@@ -35,17 +35,17 @@ func TestAFileThatIsNoPrivateKeyIsNamedForWhatItIs(t *testing.T) {
 		"something else":     {"hello\n", "the file contains no private key"},
 	} {
 		path := filepath.Join(dir, "key")
-		write(t, path, row.text)
+		write(t, path, tt.text)
 		_, err := readKey(t.Context(), login{}, path, nil)
-		if row.says == "" && err != nil || row.says != "" && (err == nil || !strings.Contains(err.Error(), row.says) || !strings.Contains(err.Error(), path)) {
-			t.Errorf("%s: got %v, want %q", name, err, row.says)
+		if tt.want == "" && err != nil || tt.want != "" && (err == nil || !strings.Contains(err.Error(), tt.want) || !strings.Contains(err.Error(), path)) {
+			t.Errorf("%s: got %v, want %q", name, err, tt.want)
 		}
 	}
 }
 
-// ssh takes the first line of such a file for a host of another name, and says only that
-// the host is not known.
-func TestKnownHostsThatSSHCannotReadAreNamed(t *testing.T) {
+// ssh treats a byte order mark as part of the first hostname, and reports only that the host is
+// unknown.
+func TestKnownHosts_ReportsUnreadableEncoding(t *testing.T) {
 	server := sshtest.Start(t, "127.0.0.2")
 	w := NewWay(server.Access())
 	known, err := os.ReadFile(w.KnownHosts)

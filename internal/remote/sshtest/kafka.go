@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// Kafka starts a process that looks like Kafka's with a properties file, until the
-// test ends.
+// Kafka starts a fake Kafka process with the properties file on its command line. The process runs
+// until the test ends.
 func Kafka(t testing.TB, properties string) *exec.Cmd {
 	t.Helper()
 	dir := t.TempDir()

@@ -1,6 +1,6 @@
-// Package startcheck tries on a node's host, with its own Java and user, what a plan will depend
-// on: that it starts with another Kafka version (Check), that a controller's unit can start
-// (CheckUnit), and that a controller can log in (ControllerLogins).
+// Package startcheck tests the prerequisites of a plan on a node's host, with the node's own Java
+// and user. It verifies that the node starts with another Kafka version (Check), that a
+// controller's unit can start (CheckUnit), and that a controller can log in (ControllerLogins).
 package startcheck
 
 import (
@@ -16,7 +16,7 @@ import (
 	"migrator/internal/remote/noderead"
 )
 
-// Request is one node and the version that it is going to get.
+// Request specifies a node and its target Kafka version.
 type Request struct {
 	Node     config.Node
 	Software config.Software
@@ -26,17 +26,17 @@ type Request struct {
 	File []byte
 	// Dynamic are the brokers' dynamic configs, which can name plugins too.
 	Dynamic map[string]map[string]*string
-	// Done says that the node runs the version already, or has nothing to install.
+	// Done is true if the node already runs the version or has nothing to install.
 	Done bool
 }
 
-// RequestFor takes from the configuration and the facts what a check needs.
+// RequestFor builds a Request from the configuration and the snapshot.
 func RequestFor(m config.Migration, snap facts.Snapshot, n config.Node, s config.Software, file []byte) Request {
 	series := cluster.Series(s.Version)
 	r := Request{Node: n, Software: s, Previous: m.Before(series), File: file}
 	r.Dynamic, _ = snap.Dynamic.Get()
 	api, _ := snap.API[n.ID].Get()
-	patch := n.Role == cluster.Broker && api.Series == cluster.Series(r.Previous) && s.Version != r.Previous // requests do not tell patches apart
+	patch := n.Role == cluster.Broker && api.Series == cluster.Series(r.Previous) && s.Version != r.Previous // API versions do not distinguish patch releases
 	r.Done = len(s.Install) == 0 || api.Series == cluster.Series4 || api.Series == series && !patch
 	if n.Role == cluster.Controller && series == cluster.Bridge {
 		r.Software.Back = nil // controllers start with 3.9
@@ -44,8 +44,8 @@ func RequestFor(m config.Migration, snap facts.Snapshot, n config.Node, s config
 	return r
 }
 
-// Check changes nothing on the node, apart from a temporary directory. An error means
-// that the host did not answer.
+// Check tests whether the node would start with the target version. It changes nothing on the node,
+// apart from a temporary directory. An error means that the host is unreachable.
 func Check(ctx context.Context, host remote.Node, r Request) (facts.StartCheck, error) {
 	var out facts.StartCheck
 	link, linked := noderead.LinkOf(r.Software.Install)
@@ -54,7 +54,7 @@ func Check(ctx context.Context, host remote.Node, r Request) (facts.StartCheck, 
 		return out, nil
 	case r.Software.Unverified:
 		return facts.StartCheck{Skipped: "verify: false is set"}, nil
-	case !linked && !sameHost(r):
+	case !linked && !keepsJava(r):
 		return facts.StartCheck{InImage: true}, nil
 	case linked:
 		faults, err := checkLink(ctx, host, link, r.Software.Version)
@@ -73,15 +73,15 @@ func Check(ctx context.Context, host remote.Node, r Request) (facts.StartCheck, 
 	if linked {
 		out.Faults = append(out.Faults, neighborFaults(r, link.Path, jvms)...)
 	}
-	own := slices.IndexFunc(jvms, func(j jvm) bool { return j.runsWith(r.Node.StartedWith()) })
-	if own < 0 {
+	nodeIndex := slices.IndexFunc(jvms, func(j jvm) bool { return j.runsWith(r.Node.StartedWith()) })
+	if nodeIndex < 0 {
 		out.NotRun = errNoProcess.Error()
 		return out, nil
 	}
-	return checkProcess(ctx, host, r, jvms[own], out)
+	return checkProcess(ctx, host, r, jvms[nodeIndex], out)
 }
 
-// neighborFaults are the other servers on the host that replacing a symlink would break.
+// neighborFaults describes the other servers on the host that replacing a symlink would break.
 func neighborFaults(r Request, link string, jvms []jvm) []string {
 	version, _ := cluster.ParseVersion(r.Software.Version)
 	var out []string
@@ -96,8 +96,8 @@ func neighborFaults(r Request, link string, jvms []jvm) []string {
 	return slices.Compact(slices.Sorted(slices.Values(out)))
 }
 
-// sameHost reports whether a node keeps its Java when its Kafka is replaced.
-func sameHost(r Request) bool {
+// keepsJava reports whether a node keeps its Java when its Kafka is replaced.
+func keepsJava(r Request) bool {
 	manager, _ := r.Node.Manager()
 	engine := slices.ContainsFunc(r.Software.Install, func(word string) bool { return path.Base(word) == "docker" || path.Base(word) == "podman" })
 	return !engine && manager.Kind != "docker" && len(r.Node.Access.Argv) == 0 && !r.Node.Composed()
