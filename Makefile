@@ -55,10 +55,10 @@ suites: ## show the last pass, the cost and the state of each long suite
 	@$(NIGHTLY) -list
 
 hosts: jars hosts-tools ## migrate, revert and finalize on seven hosts with systemd, SSH and sudo; needs root
-	MIGRATOR_HOSTS=1 $(GO) test -count=1 -v -timeout 60m -run 'TestMachinesGoForwardAndBack|TestUnit_' ./test/hosts
+	MIGRATOR_HOSTS=1 $(GO) test -count=1 -v -timeout 60m -run 'TestHosts_MigrateAndRevert|TestUnit_' ./test/hosts
 
 quorum: jars ## recover real quorums from majority loss under load: TRIES=10 times with three voters, and once for each other layout
-	MIGRATOR_QUORUM_TRIES=$(or $(TRIES),10) $(GO) test -count=1 -v -timeout 120m -run TestQuorumMatrix ./test/lab
+	MIGRATOR_QUORUM_TRIES=$(or $(TRIES),10) $(GO) test -count=1 -v -timeout 120m -run TestQuorum_Matrix ./test/lab
 
 hosts-tools:
 	@sh test/hosts/install.sh
@@ -95,7 +95,7 @@ promtool: ## install Prometheus and promtool into .lab, for the tests of metrics
 
 update: ## rewrite golden files and docs/reference; review the diff before you commit it
 	$(GO) test ./internal/configgen ./internal/config ./internal/preflight/draft ./internal/phases/runbook ./web ./cmd/migrator -update
-	$(GO) test ./test/monitoring -run TestTheManual -update
+	$(GO) test ./test/monitoring -run TestMetricsReference -update
 
 vuln: ## check for known vulnerabilities; needs internet access to VULN_DB, so no test runs it
 	GOFLAGS= $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0 -db $(VULN_DB) ./cmd/migrator

@@ -26,18 +26,18 @@ suites:
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
-      - TestMachinesGoForwardAndBack
-      - TestMachinesGoThroughBadDays
-      - TestInitFillsInWhatMachinesTell
+      - TestHosts_MigrateAndRevert
+      - TestHosts_SurviveFaults
+      - TestInit_DiscoversHostConfig
 
   - name: containers
     covers: [remote, quorum, docs/examples]
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
-      - TestContainersGoForwardAndBack
-      - TestControllersBesideBrokers
-      - TestMachinesLoseTheirQuorum
+      - TestContainers_MigrateRevert
+      - TestControllers_Colocated
+      - TestHosts_RecoverLostQuorum
 
   - name: compose
     covers: [internal/remote/deliver, internal/configgen, internal/engine/execute, docs/examples/compose]
@@ -67,8 +67,8 @@ suites:
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
-      - TestAPackageServesAMachine
-      - TestAPackageMigratesItsMachine
+      - TestDeb_Lifecycle
+      - TestDeb_MigratesLocalNodes
       - TestUnit_RestartsAfterCrash
       - TestRPM_Lifecycle
       - TestImage_Serves
@@ -77,14 +77,14 @@ suites:
     covers: [internal/phases/upgrade, internal/phases/planner, internal/kafka/release, internal/kafka/configdef, internal/kafka/kafkaadmin, internal/engine/execute]
     package: test/lab
     tests:
-      - TestExpressToKafka4
-      - TestTheDocumentedRouteBackFromEachPlan
-      - TestExpressFromKafka36BackFromEachPlan
-      - TestFromKafka38WithAnOldProtocol
-      - TestASecuredClusterGoesToKafka4
-      - TestAFinishedMigrationGoesToKafka4WithZooKeeperOff
+      - TestUpgrade_ExpressToKafka4
+      - TestUpgrade_DocumentedRouteRevertsEachPlan
+      - TestUpgrade_ExpressFrom36RevertsEachPlan
+      - TestUpgrade_From38WithAnOldProtocol
+      - TestUpgrade_SecuredCluster
+      - TestUpgrade_AfterFinalizeWithZooKeeperOff
       - TestAnOlderReleaseIsRefusedAndMigratesOnceItRuns39
-      - TestRollsBegunByTheFirstRelease
+      - TestFirstRelease_RollingRestartsResume
 
   - name: releases
     covers: [internal/phases/upgrade, internal/kafka/release, internal/kafka/configdef, internal/remote/startcheck]
@@ -131,33 +131,33 @@ suites:
     covers: [quorum, internal/kafka/kafkaread, internal/kafka/kafkaadmin]
     package: test/lab
     tests:
-      - TestQuorumTakesABrokersLogAndSurvivesKills
-      - TestQuorumCountsALossAndReturnNamesIt
-      - TestQuorumComesBackFromBrokersAlone
-      - TestQuorumOfNodesThatAreBrokersToo
-      - TestQuorumWithALoginAtATerminal
-      - TestQuorumKeepsItsIDsOnNewMachines
-      - TestQuorumWithCertificates
+      - TestQuorum_RecoversFromABrokerDespiteKills
+      - TestQuorum_ReportsLostMetadataRecords
+      - TestQuorum_RecoversWithoutControllerDisks
+      - TestQuorum_RecoversCombinedNodes
+      - TestQuorum_RecoversInteractivelyWithSASL
+      - TestQuorum_ReusesIDsOnNewHosts
+      - TestQuorum_RecoversWithMutualTLS
       - TestQuorumStatus_NamesWhyAControllerDoesNotStart
       - TestQuorumStatus_SeesBrokersCutOffFromTheLeader
       - TestQuorumReturn_BrokersOfTheLostSiteLoseNothing
-      - TestQuorumLookAlikesAreNeverForced
-      - TestQuorumInspectAgreesWithKafka
-      - TestQuorumWithLargeMetadata
-      - TestQuorumLostInAMigration
+      - TestQuorum_NoRecoveryForTransientFailures
+      - TestQuorumInspect_AgreesWithKafka
+      - TestQuorum_RecoversLargeMetadata
+      - TestQuorum_RecoversDuringMigration
       - TestQuorumReplace_StaticThenDynamic
       - TestQuorumReplace_InAMigration
       - TestQuorumAbort_AfterTheSeedDies
-      - TestQuorumOfTheLostSiteLeadsAgain
-      - TestQuorumThatWasWipedGetsItsTopicsBack
-      - TestQuorumAfterTheObviousEdit
+      - TestQuorum_LostSiteElectsASecondLeader
+      - TestQuorum_RecoversTopicsAfterAWipe
+      - TestQuorum_RecoversAfterAVoterListEdit
       - TestQuorumPage_FollowsAClusterWithoutZooKeeper
 
   - name: quorum-matrix
     covers: [quorum]
     package: test/lab
     tests:
-      - TestQuorumMatrix
+      - TestQuorum_Matrix
 
   - name: revert
     covers: [engine, internal/revert, internal/zkread, internal/kafka/kraftlog]
@@ -173,9 +173,9 @@ suites:
       - TestAWayBackWhereABrokerFreezesItsISR
       - TestRevert_TwoFrozenISRsNeedAnOverrideAndLoseNothing
       - TestRevert_AFrozenISRBesideALostBroker
-      - TestPreflightNamesWhatWouldHinderAWayBack
+      - TestPreflight_ReportsRevertBlockers
       - TestForwardAndBackWithABrokerLostForGood
-      - TestAWayBackAsInContainers
+      - TestRevert_WithMountPointsAndKilledBrokers
       - TestTheEdgeOfTheEpochMargin
       - TestRevert_ABrokerRejoinsAlthoughStateVersionsAreAhead
 
@@ -301,11 +301,11 @@ suites:
     tests:
       - TestOriginalFilesInEveryMode
       - TestKafkaTakesEveryRenderedFile
-      - TestKafkaTakesWhatItTookBefore
-      - TestOldRecordsOutliveTheMigration
-      - TestAClientMetricsSubscription
-      - TestDynamicSettingsThatStopABroker
-      - TestAValueThatControllersFailAt
+      - TestRender_KafkaAcceptsEveryMode
+      - TestRetention_OldRecordsSurviveMigration
+      - TestClientMetrics_SubscriptionBlocksUntilDeleted
+      - TestPreflight_BlocksFatalDynamicConfigs
+      - TestControllerFault_UnparsableConfigValue
       - TestADoubleOfABackupIsMigrated
       - TestTheSimulatorGivesTheVerdictsOfARealCluster
 
@@ -317,7 +317,7 @@ suites:
       - TestAPersonLoadsByHand
       - TestAPersonMigratesByHand
       - TestAPersonMigratesByHandToTheEnd
-      - TestAQuietGuest
+      - TestIdleMigration_LimitsRequestRate
       - TestLoad_ALostISRChangeAsksForTheLeadersRestart
       - TestTheJobsScriptRehearses
       - TestTheJobsScriptRehearsesTheWholeProcedure
@@ -355,7 +355,7 @@ suites:
       - TestACompleteRoundOfAClusterInInitial
       - TestPreflightNamesEachFault
       - TestZooKeeperReads
-      - TestTheSettingsAreKafkasOwn
+      - TestConfigTables_MatchKafka
 
   - name: secrets
     covers: [cmd/..., internal/..., web/...]
@@ -367,8 +367,8 @@ suites:
     covers: [web/..., internal/engine/status/..., internal/server/..., internal/rehearse/demo]
     package: test/browser
     tests:
-      - TestAMigrationIsSteeredByThePageAlone
-      - TestEveryPageIsAccessibleInLightAndDark
+      - TestDashboard_MigratesRevertsAndFinalizes
+      - TestPages_AreAccessibleInBothThemes
       - TestTenWindowsStayLive
       - TestFleet_ReachesDualWriteInWavesAndPausesWithOneClick
       - TestDemo_EachSuggestionOfTheTourWorks
@@ -384,7 +384,7 @@ suites:
     package: test/install
     tests:
       - TestPackages
-      - TestAnInstalledProgramNeedsNoCheckout
+      - TestInstall_IsSelfContained
 
   - name: simulation
     covers: [engine, internal/engine/fleet, internal/engine/status/..., internal/revert, internal/rehearse/simcluster]
