@@ -44,11 +44,12 @@ func (q *Quorum) restartWithFile(ctx context.Context, m member, step recovery.St
 		if err := q.stop(ctx, m, q.restartChecks(brokers, m)); err != nil {
 			return err
 		}
-		if err := q.replaceFile(ctx, m, step); err != nil {
-			return errors.Join(err, q.start(ctx, m)) // running with the old list is better than staying down
-		}
+		err = q.replaceFile(ctx, m, step)
 	}
-	if err := q.start(ctx, m); err != nil {
+	// Also after a failure or a timeout: running with the old list is better than staying down.
+	starting, cancel := context.WithTimeout(context.WithoutCancel(ctx), q.Cluster.Gates.StepTimeout)
+	defer cancel()
+	if err := errors.Join(err, q.start(starting, m)); err != nil {
 		return err
 	}
 	return q.retryUntil(ctx, func() error {

@@ -4,20 +4,16 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"strings"
 	"time"
 
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/quorum"
 	"migrator/internal/quorum/quorumread"
 	"migrator/internal/quorum/recovery"
-	"migrator/internal/remote"
 )
 
 // readLogDir reads a directory that must contain a metadata log.
@@ -331,65 +327,4 @@ func (q *Quorum) appendSegment(ctx context.Context, m member, f quorum.Folder, b
 		return fmt.Errorf("verification failed: the metadata log of %s has %s and %d voters: check the disk", m.Name(), f.Position(), len(f.Log.Voters()))
 	}
 	return err
-}
-
-// writeState writes the quorum-state file of a static quorum, with no leader and no vote. If the
-// file were deleted instead, the node would become leader in an epoch older than that of the
-// brokers.
-func (m member) writeState(ctx context.Context, epoch int32, voters []int32) error {
-	var list []string
-	for _, id := range voters {
-		list = append(list, fmt.Sprintf(`{"voterId":%d}`, id))
-	}
-	return m.disk.Put(ctx, path.Join(m.dir(), kraftlog.Folder, quorumread.State), fmt.Appendf(nil,
-		`{"clusterId":"","leaderId":-1,"leaderEpoch":%d,"votedId":-1,"appliedOffset":0,"currentVoters":[%s],"data_version":0}`, epoch, strings.Join(list, ",")))
-}
-
-// hasPlannedFile reports whether the node already has the step's properties file. It rejects a file
-// that matches neither the old nor the new checksum.
-func (m member) hasPlannedFile(ctx context.Context, step recovery.Step) (bool, error) {
-	current := ""
-	if text, err := m.disk.ReadFile(ctx, m.Properties); err == nil {
-		current = remote.Sum(text)
-	} else if !errors.Is(err, fs.ErrNotExist) {
-		return false, err
-	}
-	if current != step.Before && current != step.After {
-		return false, recovery.Refuse("%s of %s has changed since the plan was built: restore it, or plan again with --replan", m.Properties, m.Name())
-	}
-	return current == step.After, nil
-}
-
-// configure writes a node's properties file. That write comes last, so it marks the step as
-// complete.
-func (q *Quorum) configure(ctx context.Context, m member, step recovery.Step) error {
-	done, err := m.hasPlannedFile(ctx, step)
-	if err == nil && !done {
-		err = q.replaceFile(ctx, m, step)
-	}
-	if err != nil || step.Before != "" {
-		return err
-	}
-	return m.chownToNode(ctx, m.Properties)
-}
-
-func (q *Quorum) replaceFile(ctx context.Context, m member, step recovery.Step) error {
-	text, err := q.Blob(step.After)
-	if err != nil {
-		return err
-	}
-	f, err := quorumread.Identity(ctx, m.disk, m.dir())
-	if err == nil && len(step.Voters) > 0 && f.Heard > 0 { // Kafka 3.7 does not start if its voter list differs from quorum-state
-		if m.Role == cluster.Controller {
-			f.Heard++ // a vote may be cleared only in a later epoch
-		}
-		err = m.writeState(ctx, f.Heard, step.Voters)
-	}
-	if err == nil {
-		err = q.deliver(ctx, m, text)
-	}
-	if err != nil {
-		return err
-	}
-	return m.disk.WriteFile(ctx, m.Properties, text, remote.WriteOptions{Expect: remote.Expect{Absent: step.Before == "", SHA256: step.Before}})
 }
