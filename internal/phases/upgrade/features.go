@@ -79,13 +79,18 @@ func (c Cluster) featuresBlocker(former string) (why string, unknown bool) {
 		return "the finalized feature levels are unknown: " + c.Snapshot.Log.Cause(), true
 	}
 	levels := l.Image.Features
-	if leader, _ := c.Snapshot.API[l.Leader].Get(); leader.Finalized[cluster.KRaftVersion] > 0 && c.Migration.Quorum.Mode != configgen.DynamicQuorum {
+	leader, known := c.Snapshot.API[l.Leader].Get()
+	wasStatic := c.Migration.Quorum.Mode != configgen.DynamicQuorum
+	if wasStatic && leader.Finalized[cluster.KRaftVersion] > 0 {
 		return "the quorum is now dynamic, and Kafka cannot make it static again", false
 	}
 	for _, feature := range slices.Sorted(maps.Keys(levels)) {
 		if feature != cluster.KRaftVersion && (feature != cluster.MetadataVersion || levels[feature] > BridgeLevel) {
 			return fmt.Sprintf("%s has been raised to a level that Kafka %s does not support", sanitize.Line(feature), former), false
 		}
+	}
+	if wasStatic && !known {
+		return "kraft.version is unknown: " + c.Snapshot.API[l.Leader].Cause(), true
 	}
 	return "", false
 }
