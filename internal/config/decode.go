@@ -3,6 +3,7 @@ package config
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/goccy/go-yaml"
@@ -127,13 +128,8 @@ func (r *reader) decodeMapping(at string, node ast.Node, to reflect.Value) {
 func (r *reader) mergeEntries(at string, node ast.Node, keys []field) []*ast.MappingValueNode {
 	seen := map[string]*ast.MappingValueNode{}
 	var out []*ast.MappingValueNode
-	var from []ast.Node
 	for i, entry := range entries(node) {
-		if entry.Key.IsMergeKey() {
-			from = append(from, entry.Value)
-			continue
-		}
-		if !r.checkKey(at, entries(node)[:i], entry, keys) {
+		if entry.Key.IsMergeKey() || !r.checkKey(at, entries(node)[:i], entry, keys) {
 			continue
 		}
 		name := keyOf(entry)
@@ -144,6 +140,25 @@ func (r *reader) mergeEntries(at string, node ast.Node, keys []field) []*ast.Map
 		}
 		seen[name], out = entry, append(out, entry)
 	}
+	return r.appendMerged(at, node, out, func(source ast.Node) []*ast.MappingValueNode { return r.mergeEntries(at, source, keys) })
+}
+
+// freeEntries is mergeEntries for a mapping whose keys are data, such as the names of Kafka configs.
+func (r *reader) freeEntries(node ast.Node) []*ast.MappingValueNode {
+	own := slices.DeleteFunc(slices.Clone(entries(node)), func(e *ast.MappingValueNode) bool {
+		return e.Key.IsMergeKey() || strings.HasPrefix(keyOf(e), "x-")
+	})
+	return r.appendMerged("", node, own, r.freeEntries)
+}
+
+// appendMerged reads the mappings that a node merges, and appends the entries whose keys are new.
+func (r *reader) appendMerged(at string, node ast.Node, out []*ast.MappingValueNode, read func(ast.Node) []*ast.MappingValueNode) []*ast.MappingValueNode {
+	var from []ast.Node
+	for _, entry := range entries(node) {
+		if entry.Key.IsMergeKey() {
+			from = append(from, entry.Value)
+		}
+	}
 	for len(from) > 0 && r.remaining > 0 {
 		r.remaining--
 		source := r.resolve(at, from[0])
@@ -152,9 +167,9 @@ func (r *reader) mergeEntries(at string, node ast.Node, keys []field) []*ast.Map
 			from = append(append([]ast.Node{}, list.Values...), from...)
 			continue
 		}
-		for _, entry := range r.mergeEntries(at, source, keys) {
-			if name := keyOf(entry); seen[name] == nil {
-				seen[name], out = entry, append(out, entry)
+		for _, entry := range read(source) {
+			if !slices.ContainsFunc(out, func(e *ast.MappingValueNode) bool { return keyOf(e) == keyOf(entry) }) {
+				out = append(out, entry)
 			}
 		}
 	}

@@ -87,17 +87,16 @@ func (c *checker) folders(s source, n *Node) {
 	if n.Role != cluster.Controller || n.Contained() {
 		return
 	}
-	var configured []string
-	for _, setting := range n.Settings {
-		if slices.Contains([]string{"log.dirs", "log.dir", "metadata.log.dir"}, setting.Key) {
-			for dir := range strings.SplitSeq(setting.Value, ",") {
-				configured = append(configured, strings.TrimSpace(dir))
-			}
+	for _, key := range []string{"metadata.log.dir", "log.dirs", "log.dir"} { // Kafka's order of precedence
+		i := slices.IndexFunc(n.Settings, func(s Setting) bool { return s.Key == key })
+		if i < 0 {
+			continue
 		}
-	}
-	if len(configured) > 0 && !slices.ContainsFunc(configured, func(dir string) bool { return slices.Contains(n.LogDirs, dir) }) {
-		c.warn(at, "%s here, but log.dirs in `settings` is %s, so the controller would not use the formatted directory. Write the same directory in both places",
-			strings.Join(n.LogDirs, ", "), strings.Join(configured, ", "))
+		if first, _, _ := strings.Cut(n.Settings[i].Value, ","); !slices.Contains(n.LogDirs, strings.TrimSpace(first)) {
+			c.warn(at, "%s here, but %s in `settings` is %s, so the controller would not use the formatted directory. Write the same directory in both places",
+				strings.Join(n.LogDirs, ", "), key, n.Settings[i].Value)
+		}
+		return
 	}
 }
 

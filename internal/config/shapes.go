@@ -199,16 +199,14 @@ func wrapSingleMigration(doc ast.Node) ast.Node {
 // to a list.
 func (r *reader) mappingToList(node ast.Node, s shape, keys []field) ast.Node {
 	list := ast.Sequence(node.GetToken(), true)
-	for _, entry := range entries(node) {
+	all := r.freeEntries(node)
+	for _, entry := range all {
 		if _, ok := findField(keys, keyOf(entry)); ok {
 			list.Values = []ast.Node{node}
 			return list
 		}
 	}
-	for _, entry := range entries(node) {
-		if entry.Key.IsMergeKey() || strings.HasPrefix(keyOf(entry), "x-") {
-			continue
-		}
+	for _, entry := range all {
 		one := newMapping(entry.Start, s.key, entry.Key)
 		value := r.resolve("", entry.Value)
 		if inner := entries(value); len(inner) > 0 && s.key != "key" {
