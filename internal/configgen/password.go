@@ -9,6 +9,7 @@ import (
 	"crypto/sha512"
 	"encoding/base64"
 	"hash"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf16"
@@ -56,7 +57,7 @@ func decryptPassword(text, secret string) string {
 			return ""
 		}
 	}
-	if !known || fields["cipherAlgorithm"] != "AES/CBC/PKCS5Padding" || rounds < 1 || rounds > maxIterations ||
+	if !known || fields["cipherAlgorithm"] != "AES/CBC/PKCS5Padding" || rounds < 1 || rounds > maxIterations || !slices.Contains([]int{128, 192, 256}, bits) ||
 		len(iv) != aes.BlockSize || len(data) == 0 || len(data)%aes.BlockSize != 0 {
 		return ""
 	}

@@ -27,7 +27,7 @@ func sampleStateZnodes(snap facts.Snapshot) []string {
 	md, _ := snap.Metadata.Get()
 	var out []string
 	for i := range min(maxStateZnodes, len(md.Partitions)) {
-		p := md.Partitions[i*len(md.Partitions)/maxStateZnodes]
+		p := md.Partitions[i*len(md.Partitions)/min(maxStateZnodes, len(md.Partitions))]
 		out = append(out, zkread.StatePath(p.Topic, p.Partition))
 	}
 	return out

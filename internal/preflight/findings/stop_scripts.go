@@ -61,7 +61,7 @@ func (l *look) reportStoppedNeighbors(wantRestart bool) {
 		var others []string
 		for _, o := range Neighbors(l.s.Migration, n) {
 			restarts, why := l.restartsAutomatically(o)
-			if restarts == wantRestart && sweep.stopsNode(o) && l.canSignal(n, o) {
+			if restarts == wantRestart && sweep.stopsNode(o) && (!sweep.InUnit || l.canSignal(n, o)) {
 				others = append(others, o.Name()+" ("+why+")")
 			}
 		}

@@ -93,7 +93,8 @@ func selectValidators(s findings.Survey) map[int32]validator {
 		if err != nil {
 			continue
 		}
-		out[n.ID] = validator{looker: looker{machine: conn, node: n}, execPrefix: inside, process: p}
+		api, _ := s.Snapshot.API[n.ID].Get()
+		out[n.ID] = validator{series: api.Series, looker: looker{machine: conn, node: n}, execPrefix: inside, process: p}
 		if n.Role == cluster.Broker {
 			brokers = append(brokers, out[n.ID])
 		}
@@ -193,7 +194,7 @@ func (b *validationCache) validate(ctx context.Context, k validator, n config.No
 	if !ok {
 		return facts.Unknown[string]("it has placeholders in configs other than secrets", n.Name(), now)
 	}
-	r := b.entry(k.jarNames() + "\n" + normalizeProperties(n, text))
+	r := b.entry(k.series + " " + k.jarNames() + "\n" + normalizeProperties(n, text))
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.rejection.Known() || !r.at.IsZero() && now.Sub(r.at) < intervalWhenClear {

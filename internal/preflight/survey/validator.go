@@ -42,6 +42,7 @@ echo "exit $?"`
 // validator validates properties files with the Kafka installation of a running node.
 type validator struct {
 	looker
+	series     string   // a class path with a wildcard does not show the Kafka version
 	execPrefix []string // the command prefix, if the node runs in a container
 	process    findings.Process
 	borrowed   bool // used for a node on another host, which may have classes and hostnames that this one lacks
