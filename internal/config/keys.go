@@ -1,5 +1,7 @@
 package config
 
+import "strings"
+
 // Key documents one configuration key for the manual. A test walks the raw types to verify that
 // every key has an entry.
 type Key struct {
@@ -207,7 +209,7 @@ func KeySections() []KeySection {
 			{"notify.page", "address", "the value of service.url", "Base URL of the dashboard. Each notification links to the page of its cluster.", "https://migrator.example.com/"},
 			{"notify.receivers", "list", "", "The destinations of notifications.", ""},
 			{"notify.receivers[].name", "text", requiredKey, "The receiver's name in logs and metrics.", "pager"},
-			{"notify.receivers[].kind", "`webhook`, `slack`, `mail`, `pagerduty`", requiredKey, "The receiver type.", "webhook"},
+			{"notify.receivers[].kind", "`" + strings.Join(ReceiverKinds(), "`, `") + "`", requiredKey, "The receiver type.", "webhook"},
 			{"notify.receivers[].tls", "keys", "", "The CA to trust if the receiver's certificate comes from a private CA. See [`tls`](#tls).", ""},
 			{"notify.receivers[].url", "address or secret", "", "`webhook`, `slack` (required): the URL to post to. A Slack URL must be specified as a secret. `pagerduty`: the Events API v2 endpoint; the default is the US service region.", "https://pager.example.com/in"},
 			{"notify.receivers[].secret", "secret", "", "`webhook`: the key that signs each message.", "{env: PAGER_SECRET}"},
@@ -260,7 +262,7 @@ func KeySections() []KeySection {
 		}},
 		{usersFile, "The file in `service.users` is a list with one entry for each user. `migrator service token NAME --role ROLE` prints an entry.", []Key{
 			{"[].name", "text", requiredKey, "The user's name in the journal.", "ann"},
-			{"[].role", "`viewer`, `operator`, `approver`", requiredKey, "`viewer` has read-only access. `operator` can run every command except approving `finalize` or a revert. `approver` can run every command.", "approver"},
+			{"[].role", "`viewer`, `operator`, `approver`", requiredKey, "`viewer` has read-only access. `operator` runs the migration. `approver` can also approve reverts and irreversible plans. See [Roles](../authentication.md#roles).", "approver"},
 			{"[].hash", "bcrypt", requiredKey, "The hash of the user's token.", "$2a$10$..."},
 		}},
 	}

@@ -22,17 +22,6 @@ func (f File) WithDefaultPage(m Migration) Migration {
 	return m
 }
 
-// The kinds of receivers.
-const (
-	Webhook   = "webhook"
-	Slack     = "slack"
-	Mail      = "mail"
-	PagerDuty = "pagerduty"
-)
-
-// pagerDutyEvents is the Events API v2 endpoint of PagerDuty's US service region.
-const pagerDutyEvents = "https://events.pagerduty.com/v2/enqueue"
-
 // Receiver is a notification destination. Fields that apply only to other kinds are zero.
 type Receiver struct {
 	Name string
@@ -88,20 +77,6 @@ func (r rawReceiver) specifiedKeys() []string {
 	return keys
 }
 
-// receiverKeys returns the keys that a kind accepts in addition to name, kind and tls.
-func receiverKeys(kind string) []string {
-	switch kind {
-	case Webhook:
-		return []string{"url", "secret"}
-	case Slack:
-		return []string{"url"}
-	case PagerDuty:
-		return []string{"url", "routing_key"}
-	default:
-		return []string{"server", "security", "from", "to", "user", "password"}
-	}
-}
-
 func (c *checker) notify(at string, raw rawNotify, m *Migration) {
 	if v, ok := c.scalar(at+".page", raw.Page); ok {
 		c.checkURL(at+".page", v)
@@ -117,54 +92,41 @@ func (c *checker) notify(at string, raw rawNotify, m *Migration) {
 		if slices.ContainsFunc(m.Notify.Receivers, func(o Receiver) bool { return o.Name != "" && o.Name == out.Name }) {
 			c.add(entryPath+".name", "%q is already the name of another receiver", out.Name)
 		}
-		kinds := []string{Webhook, Slack, Mail, PagerDuty}
+		kinds := ReceiverKinds()
 		if _, ok := c.required(entryPath+".kind", r.Kind, oneOf(kinds)); !ok || !c.word(entryPath+".kind", r.Kind, kinds, &out.Kind) {
 			continue
 		}
+		kind := out.kind()
 		for _, key := range r.specifiedKeys() {
-			if !slices.Contains(receiverKeys(out.Kind), key) {
+			if !slices.Contains(kind.keys, key) {
 				c.add(entryPath+"."+key, "this key is not valid for kind %s", out.Kind)
 			}
 		}
-		switch out.Kind {
-		case Mail:
-			c.readMail(entryPath, r, &out)
-		case PagerDuty:
-			c.readPagerDuty(entryPath, r, &out)
-		default:
-			c.readWebhook(entryPath, r, &out)
-		}
+		kind.read(c, entryPath, r, kind, &out)
 		m.Notify.Receivers = append(m.Notify.Receivers, out)
 	}
 }
 
-// readWebhook reads the URL and signing key of a webhook or Slack receiver.
-func (c *checker) readWebhook(at string, raw rawReceiver, out *Receiver) {
+// readHTTP reads the URL and the credentials of a receiver.
+func (c *checker) readHTTP(at string, raw rawReceiver, kind receiverKind, out *Receiver) {
+	if kind.routingKey != "" && !raw.RoutingKey.set {
+		c.addMissing(at+".routing_key", "specify where the %s is stored: %s", kind.routingKey, sources)
+	}
+	out.RoutingKey = c.secret(at+".routing_key", raw.RoutingKey)
 	out.Secret = c.secret(at+".secret", raw.Secret)
 	switch {
 	case raw.URL.secret.set:
 		out.Hidden = c.secret(at+".url", raw.URL.secret)
+	case !raw.URL.text.set && kind.defaultURL != "":
+		out.URL = kind.defaultURL
 	case !raw.URL.text.set:
 		c.addMissing(at+".url", "the URL to post to, or where it is stored: %s", sources)
-	case out.Kind == Slack:
-		c.add(at+".url", "a Slack URL is a secret and must not be written in this file: specify where it is stored: %s", sources)
+	case kind.secretURL:
+		c.add(at+".url", "a %s URL is a secret and must not be written in this file: specify where it is stored: %s", kind.product, sources)
 	default:
 		out.URL, _ = c.scalar(at+".url", raw.URL.text)
 		c.checkURL(at+".url", out.URL)
 	}
-}
-
-// readPagerDuty reads the integration key, and the endpoint if it is not the default.
-func (c *checker) readPagerDuty(at string, raw rawReceiver, out *Receiver) {
-	if !raw.RoutingKey.set {
-		c.addMissing(at+".routing_key", "specify where the Events API v2 integration key is stored: %s", sources)
-	}
-	out.RoutingKey = c.secret(at+".routing_key", raw.RoutingKey)
-	if raw.URL.text.set || raw.URL.secret.set {
-		c.readWebhook(at, raw, out)
-		return
-	}
-	out.URL = pagerDutyEvents
 }
 
 // checkURL validates an HTTP or HTTPS URL. Errors omit the URL, because it may contain a token.
@@ -178,7 +140,7 @@ func (c *checker) checkURL(at, v string) {
 	}
 }
 
-func (c *checker) readMail(at string, raw rawReceiver, out *Receiver) {
+func (c *checker) readMail(at string, raw rawReceiver, _ receiverKind, out *Receiver) {
 	if v, ok := c.required(at+".server", raw.Server, "the mail server as host:port, such as smtp.example.org:587"); ok {
 		if host, port, err := net.SplitHostPort(v); err != nil || host == "" || !validPort(port) {
 			c.add(at+".server", "%q is not host:port", v)

@@ -24,14 +24,14 @@ const (
 
 func (k Kind) isAlert() bool { return k == Critical || k == Warning || k == Stopped }
 
-// accepts reports whether a receiver gets messages of a kind. PagerDuty gets only alerts,
+// accepts reports whether a receiver gets messages of a kind. An incident tracker gets only alerts,
 // because anything else would open an incident that nothing resolves.
-func accepts(r config.Receiver, k Kind) bool { return r.Kind != config.PagerDuty || k.isAlert() }
+func accepts(r config.Receiver, k Kind) bool { return !r.TracksIncidents() || k.isAlert() }
 
 // resolves reports whether a receiver is notified of the end of an alert. A blocked plan
 // ends when an operator acts, which only an incident tracker needs to be told.
 func resolves(r config.Receiver, k Kind) bool {
-	return k.isAlert() && (k != Stopped || r.Kind == config.PagerDuty)
+	return k.isAlert() && (k != Stopped || r.TracksIncidents())
 }
 
 // sighting is when a condition was first and last seen.

@@ -40,7 +40,7 @@ func Try(ctx context.Context, m config.Migration, onResult func(TestResult)) {
 			trigger, resolve := example(m, kind, time.Now())
 			response, accepted, err := send(ctx, r, recipients(r), trigger)
 			report(kind, response, err)
-			if r.Kind == config.PagerDuty {
+			if r.TracksIncidents() {
 				accepted = recipients(r) // it may have accepted an event whose response was lost
 			}
 			if resolves(r, kind) && len(accepted) > 0 {
@@ -60,8 +60,8 @@ func resolveExample(ctx context.Context, r config.Receiver, to []string, m Messa
 		switch {
 		case err == nil || !open:
 			return response, err
-		case attempt == attempts && r.Kind == config.PagerDuty:
-			return "", fmt.Errorf("resolve the test incident %s in PagerDuty manually: %w", dedupKey(m), err)
+		case attempt == attempts && r.TracksIncidents():
+			return "", fmt.Errorf("resolve the test incident %s in %s manually: %w", dedupKey(m), r.Product(), err)
 		case attempt == attempts:
 			return "", err
 		}

@@ -162,11 +162,11 @@ func (l *ledger) due(r config.Receiver, now time.Time) []delivery {
 func (l *ledger) ready(e *entry, r config.Receiver, now time.Time) bool {
 	seen := e.event.kind != "" // observed by this process, not only loaded from the state file
 	lasted := now.Sub(e.Since) >= e.Kind.delay() && now.Sub(e.suppressedAt) >= e.Kind.delay()
-	paged := r.Kind == config.PagerDuty && e.Kind == Stopped && l.critical // one page for one outage
+	paged := r.TracksIncidents() && e.Kind == Stopped && l.critical // one page for one outage
 	return seen && e.clearedAt.IsZero() && !e.event.suppressed && lasted && !paged
 }
 
-// begin records that a delivery starts. PagerDuty may accept an event whose response is
+// begin records that a delivery starts. An incident tracker may accept an event whose response is
 // lost, and it ignores a resolve for an unknown key, so an attempt already counts as open.
 func (d delivery) begin(now time.Time) {
 	if d.resolve || !d.entry.Kind.isAlert() {
@@ -176,7 +176,7 @@ func (d delivery) begin(now time.Time) {
 	if d.entry.Reported.IsZero() {
 		d.entry.Reported = now
 	}
-	if d.receiver.Kind == config.PagerDuty {
+	if d.receiver.TracksIncidents() {
 		d.entry.Open = union(d.entry.Open, d.to)
 	}
 }

@@ -27,7 +27,7 @@ type PlanEvent struct {
 }
 
 // Announce sends an event to every receiver once, and returns the failed deliveries.
-// PagerDuty gets an incident for a failure, which the end of a plan resolves.
+// An incident tracker gets an incident for a failure, which the end of a plan resolves.
 func Announce(ctx context.Context, m config.Migration, e PlanEvent) []error {
 	now := time.Now().UTC()
 	state := map[Kind]status.StoryState{QuorumPlanStarted: status.StoryWorking, QuorumPlanFailed: status.StoryStopped, QuorumPlanFinished: status.StoryDone}[e.Kind]
@@ -38,10 +38,10 @@ func Announce(ctx context.Context, m config.Migration, e PlanEvent) []error {
 	var group errgroup.Group
 	for i, r := range m.Notify.Receivers {
 		message := message
-		if r.Kind == config.PagerDuty && e.Kind == QuorumPlanStarted {
+		if r.TracksIncidents() && e.Kind == QuorumPlanStarted {
 			continue
 		}
-		if r.Kind == config.PagerDuty && e.Kind == QuorumPlanFinished {
+		if r.TracksIncidents() && e.Kind == QuorumPlanFinished {
 			message.Kind, message.Resolves = Resolved, new(QuorumPlanFailed)
 		}
 		group.Go(func() error {

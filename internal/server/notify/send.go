@@ -13,10 +13,27 @@ import (
 // sendTimeout bounds one delivery attempt.
 const sendTimeout = 15 * time.Second
 
+// sender makes one delivery attempt. After an error, accepted lists the recipients that got the message anyway.
+type sender func(ctx context.Context, r config.Receiver, to []string, m Message) (response string, accepted []string, err error)
+
+var senders = map[string]sender{
+	config.Webhook:   singleRecipient(sendWebhook),
+	config.Slack:     singleRecipient(sendSlack),
+	config.Mail:      sendMail,
+	config.PagerDuty: singleRecipient(sendPagerDuty),
+}
+
+func singleRecipient(post func(context.Context, config.Receiver, Message) (string, error)) sender {
+	return func(ctx context.Context, r config.Receiver, _ []string, m Message) (string, []string, error) {
+		response, err := post(ctx, r, m)
+		return response, nil, err
+	}
+}
+
 // recipients lists the keys under which deliveries to a receiver are tracked: one for each
 // address of a mail receiver, and otherwise the name of the receiver.
 func recipients(r config.Receiver) []string {
-	if r.Kind != config.Mail {
+	if len(r.To) == 0 {
 		return []string{r.Name}
 	}
 	var out []string
@@ -32,18 +49,11 @@ func recipients(r config.Receiver) []string {
 func send(ctx context.Context, r config.Receiver, to []string, m Message) (response string, accepted []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
-	switch r.Kind {
-	case config.Webhook:
-		response, err = sendWebhook(ctx, r, m)
-	case config.Slack:
-		response, err = sendSlack(ctx, r, m)
-	case config.PagerDuty:
-		response, err = sendPagerDuty(ctx, r, m)
-	case config.Mail:
-		response, accepted, err = sendMail(ctx, r, to, m)
-	default:
-		err = fmt.Errorf("unknown receiver kind %q", r.Kind)
+	deliver, known := senders[r.Kind]
+	if !known {
+		return "", nil, fmt.Errorf("unknown receiver kind %q", r.Kind)
 	}
+	response, accepted, err = deliver(ctx, r, to, m)
 	if err != nil {
 		return "", accepted, &sendError{text: sanitize.Line(secrets.Redact(err.Error())), retryAfter: retryAfter(err)}
 	}
