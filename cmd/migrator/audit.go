@@ -17,9 +17,9 @@ func newAuditCommand() *cobra.Command {
 		Use:   "compare [NAME]",
 		Short: "compare ZooKeeper with the KRaft metadata log, and list the differences",
 		Long: `compare reads ZooKeeper and the KRaft metadata log in full, and compares the migrated
-metadata: topics, partitions, configs, quotas, SCRAM credentials and ACLs. A difference is
-reported only if two scans show it. Secrets are compared but never printed. compare changes
-nothing.
+metadata: topics, partitions, configs, quotas, SCRAM credentials, ACLs, producer IDs and
+delegation tokens. A difference is reported only if two scans show it. Secrets are never
+printed. compare changes nothing.
 
 Exit codes: 0 they match; 3 they differ, one could not be read, or there is nothing to
 compare yet.`,

@@ -17,10 +17,10 @@ func newTokenCommand() *cobra.Command {
 		Short: "generate an access token and its entry for the users file",
 		Long: `token generates a random token and prints it once, to stderr. The entry for the file in
 service.users is printed to stdout, and contains only a hash of the token. The service
-reads that file at startup.
+reads that file at startup and at each reload.
 
-A viewer has read-only access. An operator can do everything except approve finalize or a
-revert. An approver can do everything.`,
+A viewer has read-only access. An operator runs the migration. Only an approver can approve
+a revert or an irreversible plan, abandon or skip a plan, or withdraw a first approval.`,
 		Example: `  migrator service token ann --role approver >> /etc/migrator/users.yaml`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

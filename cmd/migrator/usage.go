@@ -127,6 +127,8 @@ func expectedValue(invalid *pflag.InvalidValueError) string {
 		return "specify a duration such as 90s, 30m or 2h"
 	case "int", "int32", "uint64":
 		return "specify an integer such as 3"
+	case "int32Slice":
+		return "specify node IDs such as 3001,3002"
 	case "float64":
 		return "specify a number such as 2.5"
 	case "bool":

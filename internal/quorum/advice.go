@@ -245,7 +245,7 @@ func (c Controller) hasKnownCause() bool { return c.isUnfit() || c.Cause != nil 
 // State describes the observed state of a controller.
 func (c Controller) State() string {
 	text := map[Reach]string{Silent: "no connection", Refused: "connection refused", Hung: "accepts connections but does not respond",
-		Denied: "rejected the DescribeQuorum request", Answers: "responds, is not the leader", Unasked: "not queried"}[c.Reach]
+		Denied: "the DescribeQuorum request failed", Answers: "responds, is not the leader", Unasked: "not queried"}[c.Reach]
 	switch {
 	case c.Answer.IsLeader:
 		text = "leader"

@@ -297,7 +297,7 @@ func (h *Health) classifyStalled(brokersStalled bool) {
 	losesMajority := func(controllers []Controller) bool { return Losing(len(controllers), h.Configured) != GoesOn }
 	switch {
 	case len(denied) > 0 && !losesMajority(lost):
-		h.Conclude(Unknown, fmt.Sprintf("The state of the quorum is unknown: %s rejected the DescribeQuorum request.", formatControllers(denied)))
+		h.Conclude(Unknown, fmt.Sprintf("The state of the quorum is unknown: the DescribeQuorum request to %s failed.", formatControllers(denied)))
 	case !losesMajority(lost):
 		h.Conclude(Wedged, "A majority of the controllers is running, but no metadata is being committed.", impact)
 	case !losesMajority(unproven):

@@ -129,6 +129,8 @@ func valuePlaceholder(kind string) string {
 	switch kind {
 	case "string", "strings", "stringArray":
 		return "TEXT"
+	case "int32Slice":
+		return "IDS"
 	case "duration":
 		return "TIME"
 	case "int", "int32", "uint", "float":

@@ -16,7 +16,7 @@ type Alert struct {
 }
 
 var (
-	sample = regexp.MustCompile(`^(migrator_\w+)\{(.*)\} `)
+	sample = regexp.MustCompile(`^(migrator_\w+)(\{.*\})? `)
 	label  = regexp.MustCompile(`(\w+)="`)
 	value  = regexp.MustCompile(`\{\{ *\$(?:labels\.)?(\w+)[^}]*\}\}`)
 )

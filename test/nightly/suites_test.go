@@ -44,7 +44,7 @@ func goFiles(t *testing.T) []string {
 
 // A test that `make test` skips and no suite lists would never run.
 func TestSuites_ListEveryNightlyTest(t *testing.T) {
-	nightlyOnly := regexp.MustCompile(`\b(nightly|wantsHosts)\(t\)|\bisNightly\(\)`)
+	nightlyOnly := regexp.MustCompile(`\b(nightly|requireHosts)\(t\)|\bisNightly\(\)`)
 	listed, packages := map[string]bool{}, map[string]bool{}
 	for _, s := range ourSuites(t) {
 		packages[s.Package] = true

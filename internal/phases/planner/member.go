@@ -98,7 +98,7 @@ func (b *memberBuilder) leave() error {
 	on := gates.OnBroker(md, n.ID)
 	switch log, known := b.In.Snapshot.Log.Get(); {
 	case b.state.Absent[n.ID] != "" && known && log.Image.Brokers[n.ID].Incarnation == "":
-		return fmt.Errorf("broker %d is no part of the cluster: delete it from migrations.yaml, and reload the service", n.ID)
+		return fmt.Errorf("broker %d is not part of the cluster: delete it from migrations.yaml, and reload the service", n.ID)
 	case known && log.Image.State != cluster.StateMigration:
 		return errors.New("a broker cannot be unregistered until Kafka has migrated the metadata: let the plan load restart all brokers first")
 	case len(on) > 0:

@@ -183,7 +183,7 @@ func OnlyIn(node int32, old, history *kraftlog.Stored) Held {
 	case exact:
 		held.Note = "only its old metadata log has these changes; repeat them if you need them"
 	default:
-		held.Note = "its old metadata log differs in these items; because of a snapshot, lost changes cannot be told from later ones"
+		held.Note = "its old metadata log differs in these items; because of a snapshot, lost changes cannot be distinguished from later ones"
 	}
 	return held
 }
