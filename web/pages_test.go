@@ -81,7 +81,7 @@ func TestClusterList_SortsByUrgency(t *testing.T) {
 		t.Errorf("%q (-want +got):\n%s", page.Title, diff)
 	}
 	if calm := NewClusterListPage([]status.Status{in("working", status.StoryWorking)}, ClusterFilter{}, now); calm.Title != "migrator" {
-		t.Errorf("nobody is needed: %q", calm.Title)
+		t.Errorf("unexpected title when no cluster needs an operator: %q", calm.Title)
 	}
 }
 
@@ -93,7 +93,7 @@ func TestPreflightPage_ListsBlockingFindingsFirst(t *testing.T) {
 	for _, code := range []string{"MIG202", "MIG230", "MIG210", "MIG211"} {
 		next := strings.Index(page, `id="`+code)
 		if next < at {
-			t.Errorf("%s stands too early", code)
+			t.Errorf("%s is listed too early", code)
 		}
 		at = max(at, next)
 	}
@@ -116,7 +116,7 @@ func renderAllPages(t *testing.T) map[string]string {
 	migrating.RunStatus, migrating.Plan.Running = status.NeedsApproval, false
 	node, ok := NewNodePage(migrating, 3001, Log{Known: facts.Lines{Notes: []string{"became active"}, Fatal: []string{"FATAL No space left on <device>"}}, Files: []LogFile{{"/var/log/kafka/server.log", []string{"INFO <started>"}}}}, sampleEvents(), nil, now)
 	if !ok {
-		t.Fatal("no page of node 3001")
+		t.Fatal("no page for node 3001")
 	}
 	return map[string]string{
 		"checks":        renderPage(t, "checks-page", NewChecksPage(wait, nil, now)),
@@ -151,11 +151,11 @@ func TestPages_MatchGoldenFilesAndCSP(t *testing.T) {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(string(want), got); diff != "" {
-				t.Errorf("page (-want +got); read it, then run with -update:\n%s", diff)
+				t.Errorf("page (-want +got); review the diff, then run with -update:\n%s", diff)
 			}
 			for _, forbidden := range []string{"http://", "https://", "style=", "onclick", "<script>"} {
 				if strings.Contains(got, forbidden) {
-					t.Errorf("the page has %q, which its policy forbids", forbidden)
+					t.Errorf("the page has %q, which the Content-Security-Policy forbids", forbidden)
 				}
 			}
 		})
@@ -178,7 +178,7 @@ func TestPages_ShowImpactAboveConfirmation(t *testing.T) {
 		}
 	}
 	if strings.Contains(all["leave-not-yet"], "<form") || strings.Contains(all["back-none"], "<form") {
-		t.Error("a form asks for what is not offered")
+		t.Error("a page shows a form for an unavailable action")
 	}
 }
 
@@ -206,12 +206,12 @@ func TestNodesPage_Paginates(t *testing.T) {
 		first, last int32
 		later       string
 	}{
-		"the first":                   {"", 1, 0, 99, "/nodes?name=payments&page=2"},
-		"the last":                    {"", 3, 200, 249, ""},
-		"one behind it is the last":   {"", 9, 200, 249, ""},
-		"one before it is the first":  {"", -1, 0, 99, "/nodes?name=payments&page=2"},
-		"only those that are down":    {"down", 1, 7, 7, ""},
-		"the second of a rack of 125": {"rack-b", 2, 201, 249, ""},
+		"first page":                     {"", 1, 0, 99, "/nodes?name=payments&page=2"},
+		"last page":                      {"", 3, 200, 249, ""},
+		"page number too high":           {"", 9, 200, 249, ""},
+		"negative page number":           {"", -1, 0, 99, "/nodes?name=payments&page=2"},
+		"only nodes that are down":       {"down", 1, 7, 7, ""},
+		"second page of a 125-node rack": {"rack-b", 2, 201, 249, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := NewNodesPage(s, row.show, "", row.page, nil, now)
@@ -221,7 +221,7 @@ func TestNodesPage_Paginates(t *testing.T) {
 		})
 	}
 	if none := NewNodesPage(s, "no-such-filter", "", 1, nil, now); len(none.Nodes) > 0 {
-		t.Errorf("%d nodes pass a filter that is none", len(none.Nodes))
+		t.Errorf("%d nodes match an unknown filter", len(none.Nodes))
 	}
 }
 

@@ -52,7 +52,7 @@ func statusWithDrills() status.Status {
 func TestFailover_ComparesOnlyIfAllDrillsCompleted(t *testing.T) {
 	s := statusWithDrills()
 	if c := NewProof(s, soakCurves(), nil, TimeRange{}, now).Failover.Compare; c != "" {
-		t.Errorf("with a drill that was not seen to end: %q", c)
+		t.Errorf("unexpected comparison with an incomplete drill: %q", c)
 	}
 	s.Drill.Runs = s.Drill.Runs[:2]
 	const want = "Metadata writes were unavailable for at most 812 ms. Before the migration, a ZooKeeper-mode failover took 6.2 s."
@@ -91,7 +91,7 @@ func TestProof_MatchesGoldenFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(string(want), got); diff != "" {
-			t.Errorf("%s (-want +got); read it, then run with -update:\n%s", name, diff)
+			t.Errorf("%s (-want +got); review the diff, then run with -update:\n%s", name, diff)
 		}
 	}
 }
@@ -100,11 +100,11 @@ func TestChart_ShowsGapForMissingSamples(t *testing.T) {
 	c := soakCurves()
 	d := NewProof(statusWithDrills(), c, nil, TimeRange{}, now).Charts[0].Curve
 	if n := strings.Count(d, "M"); n != 2 {
-		t.Errorf("%d lines for an hour with one gap: %s", n, d)
+		t.Errorf("%d line segments for an hour with one gap: %s", n, d)
 	}
 	// The sample at minute 40 stays valid briefly, and the next segment starts at minute 50.
 	if a := newAxis(c); !strings.Contains(d, "M"+formatDecimal(1000*a.position(now.Add(-10*time.Minute)))+" ") {
-		t.Errorf("no line begins when the service was back: %s", d)
+		t.Errorf("no line segment starts at the service restart: %s", d)
 	}
 }
 

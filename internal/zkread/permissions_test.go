@@ -31,16 +31,16 @@ func TestRefused_ProbesRevertPermissionsWithoutChanges(t *testing.T) {
 		protected []string // znodes that only another user may write
 		want      []string
 	}{
-		{"everything is open", nil, nil},
-		{"the epoch is the brokers'", []string{"/kafka/controller_epoch"}, []string{"set /controller_epoch"}},
-		{"so are the root and the partitions", []string{"/kafka", "/kafka" + state}, []string{"set /controller_epoch", "delete /controller", "delete /migration", "set " + state}},
+		{"all znodes are writable", nil, nil},
+		{"controller epoch is protected", []string{"/kafka/controller_epoch"}, []string{"set /controller_epoch"}},
+		{"root and partition state are also protected", []string{"/kafka", "/kafka" + state}, []string{"set /controller_epoch", "delete /controller", "delete /migration", "set " + state}},
 	} {
 		for _, path := range row.protected {
 			s.Keep(path, "kafka:secret")
 		}
 		got, err := r.Refused(t.Context(), []string{state})
 		if err != nil || !slices.Equal(got, row.want) {
-			t.Errorf("%s: refused %q, %v; want %q", row.name, got, err, row.want)
+			t.Errorf("%s: denied operations %q, %v; want %q", row.name, got, err, row.want)
 		}
 	}
 	for _, path := range []string{"/kafka/controller_epoch", "/kafka/controller", "/kafka" + state} {
@@ -52,6 +52,6 @@ func TestRefused_ProbesRevertPermissionsWithoutChanges(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	if got, err := r.Refused(ctx, nil); err == nil {
-		t.Errorf("a silent server refuses %q; want an error", got)
+		t.Errorf("Refused returned %q for an unresponsive server; want an error", got)
 	}
 }

@@ -28,13 +28,13 @@ func TestRegistry_CachesUnchangedRegistrations(t *testing.T) {
 	}
 	_, first := read(brokers)
 	if n, same := read(brokers); n > 3 || same != first {
-		t.Errorf("%d requests for what stayed, czxid %d after %d", n, same, first)
+		t.Errorf("%d requests for unchanged registrations; czxid %d, previously %d", n, same, first)
 	}
 	last, data := entry(brokers - 1)
 	s.Delete(last)
 	s.Put(last, data)
 	if _, renewed := read(brokers); renewed <= first {
-		t.Errorf("a broker that came anew has czxid %d, as before", renewed)
+		t.Errorf("a re-registered broker still has czxid %d", renewed)
 	}
 	s.Delete(last)
 	read(brokers - 1)

@@ -26,22 +26,22 @@ func TestAccessKinds_AreDocumentedAndImplemented(t *testing.T) {
 	}
 	for _, kind := range config.Kinds() {
 		if examples[kind] == "" {
-			t.Errorf("%s: no row in docs/nodes.md says what to write", kind)
+			t.Errorf("%s: the table in docs/nodes.md has no example", kind)
 			continue
 		}
 		if !regexp.MustCompile("(?m)^## `" + kind + "`").Match(guide) {
-			t.Errorf("%s: docs/nodes.md has no part about it", kind)
+			t.Errorf("%s: docs/nodes.md has no section for this access kind", kind)
 		}
 		access, err := parseAccess(examples[kind])
 		if err != nil {
-			t.Errorf("%s: what the guide says to write, %s, is refused: %v", kind, examples[kind], err)
+			t.Errorf("%s: the documented example %s is rejected: %v", kind, examples[kind], err)
 			continue
 		}
 		if access.Kind != kind {
-			t.Errorf("%s: the guide's %s is of kind %s", kind, examples[kind], access.Kind)
+			t.Errorf("%s: the documented example %s has kind %s", kind, examples[kind], access.Kind)
 		}
 		if node, err := remote.Open(access); err != nil || node == nil {
-			t.Errorf("%s: internal/remote does not open it: %v", kind, err)
+			t.Errorf("%s: remote.Open failed: %v", kind, err)
 		}
 	}
 	for kind := range examples {
@@ -84,11 +84,11 @@ func TestAccessKinds_AreNamedOnlyInConfig(t *testing.T) {
 			switch n := n.(type) {
 			case *ast.BasicLit:
 				if text, err := strconv.Unquote(n.Value); err == nil && slices.Contains(config.Kinds(), text) {
-					t.Errorf("%s:%d names %q: ask config.Access what is true of the node's way", f.at, f.line(n), text)
+					t.Errorf("%s:%d hardcodes the access kind %q: use a method of config.Access instead", f.at, f.line(n), text)
 				}
 			case *ast.SelectorExpr:
 				if of, ok := n.X.(*ast.SelectorExpr); ok && n.Sel.Name == "Kind" && of.Sel.Name == "Access" {
-					t.Errorf("%s:%d looks at the kind of a node's access: ask config.Access what is true of it", f.at, f.line(n))
+					t.Errorf("%s:%d reads Access.Kind directly: use a method of config.Access instead", f.at, f.line(n))
 				}
 			}
 			return true

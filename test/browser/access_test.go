@@ -24,7 +24,7 @@ func TestPages_AreAccessibleInBothThemes(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20, Soak: time.Second})
 	script, err := os.ReadFile(axe)
 	if errors.Is(err, fs.ErrNotExist) {
-		t.Fatal("axe-core is missing: make chromium brings it")
+		t.Fatal("axe-core is missing: run `make chromium` to install it")
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -43,7 +43,7 @@ func TestPages_AreAccessibleInBothThemes(t *testing.T) {
 		for _, path := range []string{"/", "/checks", "/nodes", "/node?id=1", "/plan", "/proof", "/journal", "/back", "/leave", "/drill", "/report", "/preflight", "/quorum", "/all", "/review", "/readiness"} {
 			do(t, tab, chromedp.Navigate(s.url(path)))
 			if !evalJS[bool](t, tab, `performance.getEntriesByType("resource").every((r) => r.name.startsWith(location.origin))`) {
-				t.Errorf("%s asks another host for something", path)
+				t.Errorf("%s loads a resource from another origin", path)
 			}
 			evalJS[bool](t, tab, string(script)+`; true`)
 			found, err := chromedp.Run(tab, chromedp.Evaluate[string](axeViolations, chromedp.EvalAwaitPromise))

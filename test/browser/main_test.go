@@ -87,7 +87,7 @@ func (s *testService) start() {
 		killed = true
 		cancel()
 		if err := <-ended; err != nil && !errors.Is(err, context.Canceled) {
-			s.t.Log("the service ended:", err)
+			s.t.Log("the service exited:", err)
 		}
 	}
 }
@@ -152,7 +152,7 @@ func submit(t *testing.T, tab context.Context, button string) {
 		}
 		select {
 		case <-timeout:
-			t.Fatalf("no answer to %s: %v", button, err)
+			t.Fatalf("no response after clicking %s: %v", button, err)
 		case <-time.After(50 * time.Millisecond):
 		}
 	}
@@ -168,7 +168,7 @@ func waitUntil(t *testing.T, tab context.Context, description, expression string
 		select {
 		case <-tick.C:
 		case <-timeout:
-			t.Fatalf("%s: not within 90 s; the page says:\n%s", description, evalJS[string](t, tab, `document.body.innerText.slice(0, 1500)`))
+			t.Fatalf("%s: timed out after 90 s; page text:\n%s", description, evalJS[string](t, tab, `document.body.innerText.slice(0, 1500)`))
 		}
 	}
 }
@@ -179,6 +179,6 @@ func isNightly() bool { return os.Getenv("MIGRATOR_NIGHTLY") != "" }
 func nightly(t *testing.T) {
 	t.Helper()
 	if !isNightly() {
-		t.Skip("runs in the suite browser, or with MIGRATOR_NIGHTLY=1")
+		t.Skip("runs in the browser suite, or with MIGRATOR_NIGHTLY=1")
 	}
 }

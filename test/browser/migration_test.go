@@ -28,7 +28,7 @@ func approvePlansUntil(t *testing.T, tab context.Context, s *testService, done f
 		}
 		select {
 		case <-timeout:
-			t.Fatalf("not there after six minutes; the page says:\n%s", evalJS[string](t, tab, `document.body.innerText.slice(0, 1500)`))
+			t.Fatalf("the migration did not reach the expected state within six minutes; page text:\n%s", evalJS[string](t, tab, `document.body.innerText.slice(0, 1500)`))
 		case <-time.After(300 * time.Millisecond):
 		}
 	}
@@ -47,7 +47,7 @@ func revertToInitial(t *testing.T, tab context.Context, s *testService) {
 		}
 		select {
 		case <-timeout:
-			t.Fatalf("not back after six minutes; the page says:\n%s", evalJS[string](t, tab, `document.body.innerText.slice(0, 1500)`))
+			t.Fatalf("the revert did not finish within six minutes; page text:\n%s", evalJS[string](t, tab, `document.body.innerText.slice(0, 1500)`))
 		case <-time.After(300 * time.Millisecond):
 		}
 	}
@@ -81,7 +81,7 @@ func TestDashboard_MigratesRevertsAndFinalizes(t *testing.T) {
 			revertToInitial(t, tab, s)
 			approvePlansUntil(t, tab, s, func() bool { return s.sim.End().State == cluster.StatePostMigration })
 			if violations := s.sim.Violations(); len(violations) > 0 {
-				t.Errorf("rules broken: %v", violations)
+				t.Errorf("invariant violations: %v", violations)
 			}
 		})
 	}

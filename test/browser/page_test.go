@@ -19,7 +19,7 @@ func TestBanner_UpdatesWhileHovered(t *testing.T) {
 	waitUntil(t, tab, "a plan is offered", offered("initial"))
 	do(t, tab, chromedp.MouseEvent("mouseMoved", 200, 150), chromedp.Focus(`#review`))
 	s.sim.Crash(2, true)
-	waitUntil(t, tab, "the dead broker is named", brokerDown(2))
+	waitUntil(t, tab, "the banner reports the crashed broker", brokerDown(2))
 }
 
 func TestDashboard_ReportsServiceOutageAndRecovers(t *testing.T) {
@@ -28,9 +28,9 @@ func TestDashboard_ReportsServiceOutageAndRecovers(t *testing.T) {
 	do(t, tab, chromedp.Navigate(s.url("/")))
 	waitUntil(t, tab, "a plan is offered", offered("initial"))
 	s.kill()
-	waitUntil(t, tab, "the page says that it is old", `!document.getElementById("lost").hidden && [...document.querySelectorAll("main form button")].every((b) => b.disabled)`)
+	waitUntil(t, tab, "the dashboard reports the lost connection", `!document.getElementById("lost").hidden && [...document.querySelectorAll("main form button")].every((b) => b.disabled)`)
 	s.start()
-	waitUntil(t, tab, "the page lives again", `document.getElementById("lost").hidden && `+offered("initial"))
+	waitUntil(t, tab, "the dashboard reconnects", `document.getElementById("lost").hidden && `+offered("initial"))
 }
 
 // The connection breaks while the service keeps running, as when a laptop sleeps or a proxy
@@ -42,10 +42,10 @@ func TestDashboard_ReconnectsEventStream(t *testing.T) {
 	do(t, tab, chromedp.Navigate("http://"+proxy.address()+"/"))
 	waitUntil(t, tab, "a plan is offered", offered("initial"))
 	proxy.cut(true)
-	waitUntil(t, tab, "the page says that it is old", `!document.getElementById("lost").hidden`)
+	waitUntil(t, tab, "the dashboard reports the lost connection", `!document.getElementById("lost").hidden`)
 	s.sim.Crash(2, true)
 	proxy.cut(false)
-	waitUntil(t, tab, "the page tells what happened meanwhile", `document.getElementById("lost").hidden && `+brokerDown(2))
+	waitUntil(t, tab, "the dashboard reconnects and reports the crashed broker", `document.getElementById("lost").hidden && `+brokerDown(2))
 }
 
 func TestPhone_NoHorizontalScrolling(t *testing.T) {

@@ -20,7 +20,7 @@ func TestPhone_ApproveAndRevert(t *testing.T) {
 	do(t, tab, chromedp.WaitVisible(`form.approve`))
 	forward := evalJS[string](t, tab, formDigest)
 	do(t, tab, chromedp.Click(`form.approve button`))
-	waitUntil(t, tab, "the controllers are prepared", offered("load"))
+	waitUntil(t, tab, "the controllers are provisioned", offered("load"))
 
 	for _, path := range []string{"/", "/checks", "/nodes", "/node?id=1", "/plan", "/journal", "/back", "/leave", "/drill", "/report", "/preflight", "/quorum", "/all", "/review", "/readiness"} {
 		do(t, tab, chromedp.Navigate(s.url(path)))
@@ -30,12 +30,12 @@ func TestPhone_ApproveAndRevert(t *testing.T) {
 	}
 
 	do(t, tab, chromedp.Navigate(s.url("/back")), chromedp.SendKeys(`input[name=confirm]`, "paymets"), chromedp.Click(`form.approve button`))
-	waitUntil(t, tab, "a wrong name comes back on the page", `!!document.querySelector("section.notice")?.textContent.includes("paymets") && document.querySelector("form[action$='/revert'] [name=to]")?.value === "initial"`)
+	waitUntil(t, tab, "the dashboard rejects the mistyped name", `!!document.querySelector("section.notice")?.textContent.includes("paymets") && document.querySelector("form[action$='/revert'] [name=to]")?.value === "initial"`)
 	revert := evalJS[string](t, tab, formDigest)
 	do(t, tab, chromedp.SendKeys(`input[name=confirm]`, name), chromedp.Click(`form.approve button`))
-	waitUntil(t, tab, "the cluster is back", offered("initial"))
+	waitUntil(t, tab, "the revert is complete", offered("initial"))
 	do(t, tab, chromedp.Navigate(s.url("/journal?show=people")))
 	if text := evalJS[string](t, tab, `document.body.innerText`); !strings.Contains(text, forward[:8]) || !strings.Contains(text, revert[:8]) {
-		t.Errorf("the journal says:\n%s", text)
+		t.Errorf("the journal page does not show both digests:\n%s", text)
 	}
 }

@@ -36,7 +36,7 @@ func TestPictures(t *testing.T) {
 		do(t, tab, chromedp.EmulateViewport(1440, height), chromedp.Navigate(url+path))
 	}
 	open("/?name=demo-telemetry", 700)
-	waitUntil(t, tab, "a broker has died", `document.querySelector(".banner.blocked") !== null`)
+	waitUntil(t, tab, "a broker has crashed", `document.querySelector(".banner.blocked") !== null`)
 	screenshot(t, tab, filepath.Join(dir, "stopped.png"))
 
 	open("/plan?name="+demo.Name, 700)
@@ -47,8 +47,8 @@ func TestPictures(t *testing.T) {
 
 	open("/?name=demo-payments", 1100)
 	const hybrid = `!!document.querySelector(".ribbon [aria-current]")?.innerText.includes("hybrid")`
-	waitUntil(t, tab, "the second roll has begun", hybrid)
-	waitUntil(t, tab, "some brokers are done", rolling+` && document.querySelectorAll(".tile.todo").length < 53`)
+	waitUntil(t, tab, "the second rolling restart has started", hybrid)
+	waitUntil(t, tab, "some brokers have restarted", rolling+` && document.querySelectorAll(".tile.todo").length < 53`)
 	screenshot(t, tab, filepath.Join(dir, "working.png"))
 	open("/review?wave=3", 1100)
 	screenshot(t, tab, filepath.Join(dir, "wave.png"))
@@ -75,7 +75,7 @@ func TestGallery(t *testing.T) {
 				do(t, tab, chromedp.Navigate(url+"/plan"))
 				submit(t, tab, `form.approve button`)
 			}
-			waitUntil(t, tab, "the roll is under way", rolling+` && document.querySelector("#ribbon [aria-current] progress").value > 0`)
+			waitUntil(t, tab, "the rolling restart is in progress", rolling+` && document.querySelector("#ribbon [aria-current] progress").value > 0`)
 			for _, fault := range []string{"lag-broker", "crash-broker", "lose-quorum"} {
 				if err := d.Inject(demo.Name, fault); err != nil {
 					t.Fatal(err)

@@ -48,7 +48,7 @@ func TestDashboard_EnforcesRoles(t *testing.T) {
 	waitUntil(t, viewer, "a plan is offered", offered("initial"))
 	do(t, viewer, chromedp.Navigate(s.url("/plan?name="+name)))
 	if notice := evalJS[string](t, viewer, `document.querySelector("#banner .notice")?.innerText ?? ""`); evalJS[int](t, viewer, `document.forms.length`) > 0 || !strings.Contains(notice, "vera") || !strings.Contains(notice, string(config.Viewer)) {
-		t.Errorf("a viewer's page of the plan:\n%s", notice)
+		t.Errorf("want no forms on a viewer's plan page, and a notice with the user and role; notice:\n%s", notice)
 	}
 
 	ann, bob := browseWithToken(t, s, tokens["ann"]), browseWithToken(t, s, tokens["bob"])
@@ -60,7 +60,7 @@ func TestDashboard_EnforcesRoles(t *testing.T) {
 			strings.Contains(evalJS[string](t, ann, `document.body.innerText`), st.Approvals.Text())
 	})
 	if s.sim.End().State == cluster.StatePostMigration {
-		t.Fatal("one person left ZooKeeper alone")
+		t.Fatal("the migration was finalized with only one approval")
 	}
 	approvePlansUntil(t, bob, s, func() bool { return s.sim.End().State == cluster.StatePostMigration })
 }
@@ -79,9 +79,9 @@ func TestApproval_RejectsPlanChangedDuringReview(t *testing.T) {
 	s.sim.EditLine(2, "num.io.threads=9")
 	submit(t, tab, `form.approve button`)
 	if notice := evalJS[string](t, tab, `document.querySelector("section.notice")?.innerText ?? ""`); notice == "" {
-		t.Errorf("nothing says that it was refused:\n%s", evalJS[string](t, tab, `document.body.innerText.slice(0, 1500)`))
+		t.Errorf("no notice reports the rejected approval:\n%s", evalJS[string](t, tab, `document.body.innerText.slice(0, 1500)`))
 	}
 	if s.inMode(cluster.ZKMigrating)() {
-		t.Error("the plan ran that nobody had read")
+		t.Error("the changed plan ran without a review")
 	}
 }

@@ -73,7 +73,7 @@ func startHosts(t testing.TB, binary string) *hostCluster {
 	for _, name := range m.names {
 		m.prepare(name, key)
 	}
-	m.until("three brokers serve", 3*time.Minute, func() bool {
+	m.until("all three brokers have started", 3*time.Minute, func() bool {
 		for _, name := range []string{"k1", "k2", "k3"} {
 			if out, err := m.try("exec", name, "grep", "-c", "started (kafka.server.KafkaServer)", "/var/log/kafka/broker/server.log"); err != nil || strings.TrimSpace(out) == "0" {
 				return false

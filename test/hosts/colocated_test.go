@@ -29,18 +29,18 @@ func TestControllers_Colocated(t *testing.T) {
 	m.writeConfig("k1", "k2", "k3")
 	found := m.blockingItems()
 	if len(found) != 6 {
-		t.Fatalf("%+v, want the stop of each unit", found)
+		t.Fatalf("%+v, want one finding for each unit's stop command", found)
 	}
 	for _, f := range found {
 		t.Log(f)
 		command := dropInCommand.FindString(f.Fix)
 		if f.code != "MIG394" || command == "" {
-			t.Fatalf("%+v, want only stops that end others, with what to type", f)
+			t.Fatalf("%+v, want only MIG394 (the stop command also stops other nodes), with a command that fixes it", f)
 		}
 		m.on("k"+f.Where[len(f.Where)-1:], command)
 	}
 	if left := m.blockingItems(); len(left) > 0 {
-		t.Fatalf("still blocked after what it said was typed: %+v", left)
+		t.Fatalf("still blocked after running the suggested commands: %+v", left)
 	}
 	m.startService()
 	m.drive(15*time.Minute, atRest(cluster.DualWrite))

@@ -31,7 +31,7 @@ func TestContainers_MigrateRevert(t *testing.T) {
 	m.revertToInitial()
 	m.drive(20*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Finished })
 	m.restartDaemon()
-	m.until("a topic can be made after the engine restarted", 3*time.Minute, func() bool { return m.createTopic("after-the-restart") == nil })
+	m.until("a topic can be created after the container engine restart", 3*time.Minute, func() bool { return m.createTopic("after-the-restart") == nil })
 }
 
 // startContainers starts a containerized cluster, and ops, which can access the nodes' directories
@@ -62,7 +62,7 @@ func startContainers(t testing.TB, binary string) *hostCluster {
 	}
 	m.do("run", "-d", "--name", "kafka-3-files", "--volumes-from", "kafka-3", "--restart", "unless-stopped", kafkaImage, "sleep", "infinity")
 	t.Cleanup(func() { m.do("rm", "-f", "kafka-3-files") })
-	m.until("three brokers serve", 3*time.Minute, func() bool { return m.createTopic("before") == nil })
+	m.until("all three brokers are available", 3*time.Minute, func() bool { return m.createTopic("before") == nil })
 	return m
 }
 
@@ -72,7 +72,7 @@ func javaCommand(args []string, class, file string) []string {
 		"-Dlog4j.configuration=file:/kafka/log4j.properties", "-cp", "/opt/kafka/libs/*", class, file)
 }
 
-// createNodeDir creates the host directory that a container will mount.
+// subdir creates the host directory that a container will mount.
 func (m *hostCluster) subdir(srv, name string) string {
 	m.t.Helper()
 	dir := filepath.Join(srv, name)
@@ -133,7 +133,7 @@ func (m *hostCluster) startOps(i int, srv, kafka, binary string) {
 func (m *hostCluster) startServiceInContainer() {
 	m.t.Helper()
 	m.do("exec", "-d", "ops", "sh", "-c", "exec migrator serve --config "+config+" --data /root/data > /root/serve.log 2>&1")
-	m.until("the service answers", time.Minute, func() bool { _, err := m.status(); return err == nil })
+	m.until("the service responds", time.Minute, func() bool { _, err := m.status(); return err == nil })
 }
 
 // readDoc returns a file from docs.

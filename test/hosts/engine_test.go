@@ -81,9 +81,9 @@ func (e *engine) startDaemon() {
 	e.daemon.Stdout, e.daemon.Stderr = log, log
 	e.daemon.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
 	if err := e.daemon.Start(); err != nil {
-		e.t.Fatalf("start an engine (`make hosts` installs it): %v", err)
+		e.t.Fatalf("start the container engine (`make hosts` installs it): %v", err)
 	}
-	e.until("the engine answers", time.Minute, func() bool { _, err := e.try("info"); return err == nil })
+	e.until("the container engine responds", time.Minute, func() bool { _, err := e.try("info"); return err == nil })
 }
 
 // stopDaemon stops the engine and all containers. Containers with a restart policy start again with
@@ -116,14 +116,14 @@ func (e *engine) build(name, packages string) {
 // installMu serializes installations into .lab by parallel tests.
 var installMu sync.Mutex
 
-// rootFS returns the path of a root file system archive that contains the packages.
+// archive returns the path of a root file system archive that contains the packages.
 func (e *engine) archive(packages string) string {
 	e.t.Helper()
 	installMu.Lock()
 	defer installMu.Unlock()
 	archive := filepath.Join(e.cache, fmt.Sprintf("system-%08x.tar", crc32.ChecksumIEEE([]byte(packages))))
 	if _, err := os.Stat(archive); err != nil {
-		e.t.Log("building the hosts' system from packages, once")
+		e.t.Log("building the hosts' root file system (cached for later runs)")
 		tmp := archive + ".new"
 		if output, err := exec.CommandContext(e.t.Context(), "mmdebstrap", "--quiet", "--variant=minbase", "--include="+packages, "--format=tar", "bookworm", tmp).CombinedOutput(); err != nil {
 			e.t.Fatalf("mmdebstrap: %v: %s", err, output)
@@ -164,7 +164,7 @@ func (e *engine) until(what string, limit time.Duration, condition func() bool) 
 	e.t.Helper()
 	for deadline := time.Now().Add(limit); !condition(); {
 		if time.Now().After(deadline) {
-			e.t.Fatalf("not within %s: %s", limit, what)
+			e.t.Fatalf("timed out after %s waiting until %s", limit, what)
 		}
 		select {
 		case <-e.t.Context().Done():

@@ -49,7 +49,7 @@ func TestHosts_MigrateAndRevert(t *testing.T) {
 	for _, name := range m.names[:6] {
 		m.powerCycle(name)
 	}
-	m.until("a topic can be made after every machine was rebooted", 3*time.Minute, func() bool { return m.createTopic("after-the-reboots") == nil })
+	m.until("a topic can be created after every host has rebooted", 3*time.Minute, func() bool { return m.createTopic("after-the-reboots") == nil })
 }
 
 func (m *hostCluster) beginRevert() {
@@ -64,7 +64,7 @@ func (m *hostCluster) beginRevert() {
 func (m *hostCluster) revertToInitial() {
 	m.t.Helper()
 	m.beginRevert()
-	m.until("it is back in plain ZooKeeper", 10*time.Minute, func() bool {
+	m.until("the cluster has reverted to ZooKeeper mode", 10*time.Minute, func() bool {
 		s, err := m.status()
 		if err != nil {
 			m.t.Fatal(err)
@@ -106,6 +106,6 @@ func TestHosts_SurviveFaults(t *testing.T) {
 	})
 	s := m.driveWithRetries(atRest(cluster.DualWrite))
 	if s.Canary == nil || s.Canary.Lost != 0 || s.Canary.Acked == 0 {
-		t.Errorf("canary %+v, want records and none lost", s.Canary)
+		t.Errorf("canary %+v, want acknowledged records and no losses", s.Canary)
 	}
 }

@@ -20,9 +20,9 @@ func (m *hostCluster) checkIdleFootprint() {
 	m.sleep(idleTime)
 	for _, host := range m.names[:6] {
 		got := m.measureFootprint(host).minus(before[host]).minus(overhead[host])
-		m.t.Logf("%s at rest for %s: %+v, %.1f %% of a core", host, idleTime, got, float64(got.ticks)/idleTime.Seconds())
+		m.t.Logf("%s idle for %s: %+v, %.1f %% of a core", host, idleTime, got, float64(got.ticks)/idleTime.Seconds())
 		if got.logins > 0 || got.processes > 20 { // the count includes threads and the host's timers
-			m.t.Errorf("%s at rest for %s: %+v, want none", host, idleTime, got)
+			m.t.Errorf("%s idle for %s: %+v, want no activity", host, idleTime, got)
 		}
 	}
 }
@@ -41,7 +41,7 @@ func (m *hostCluster) measureFootprint(host string) (t footprint) {
 	output := m.on(host, "journalctl -q -o cat _COMM=sudo + _COMM=sshd | wc -l", "read -r a b c d last < /proc/loadavg; echo $last",
 		"cat /proc/[0-9]*/stat 2> /dev/null | awk '$2 ~ /^\\((sh|bash|sshd|sudo)\\)$/ {t += $14 + $15} END {print t + 0}'")
 	if _, err := fmt.Sscan(output, &t.logins, &t.processes, &t.ticks); err != nil {
-		m.t.Fatalf("traces on %s: %v: %s", host, err, output)
+		m.t.Fatalf("measure the footprint on %s: %v: %s", host, err, output)
 	}
 	return t
 }

@@ -18,7 +18,7 @@ func TestInit_DiscoversHostConfig(t *testing.T) {
 	}
 	output := m.migrator(0, "init", "--zookeeper", "z1:2181,z2:2181,z3:2181/kafka", "--name", "payments", "--ssh", "deploy", "--key", "/root/key", "--out", config)
 	if !strings.Contains(output, "kafka-controller.service") {
-		t.Errorf("init says %s", output)
+		t.Errorf("init does not mention the controller unit: %s", output)
 	}
 	if text := m.on("ops", "cat "+config); strings.Contains(text, ": "+draft.Mark) {
 		t.Errorf("init left values to fill in:\n%s", text)
@@ -26,7 +26,7 @@ func TestInit_DiscoversHostConfig(t *testing.T) {
 	m.migrator(0, "validate", "--config", config)
 	found := m.blockingItems()
 	if len(found) != 1 || found[0].code != "MIG387" || !strings.Contains(found[0].Fix, "migrator init") {
-		t.Fatalf("%+v, want only the missing unit of the controllers", found)
+		t.Fatalf("%+v, want only the finding for the missing controller unit", found)
 	}
 	unit := m.on("ops", "cat /root/kafka-controller.service")
 	for _, host := range controllers {

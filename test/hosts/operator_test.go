@@ -57,7 +57,7 @@ func (m *hostCluster) writeConfig(controllers ...string) {
 				value, controllers, ok = controllers[0], controllers[1:], true
 			}
 			if !ok {
-				m.t.Fatalf("nobody told what to write at %s: %s", section, line)
+				m.t.Fatalf("no value for the placeholder in section %s: %s", section, line)
 			}
 			line = found[1] + found[2] + ": " + value
 		}
@@ -95,7 +95,7 @@ func (m *hostCluster) tryMigrator(args ...string) (string, error) {
 func (m *hostCluster) startService() {
 	m.t.Helper()
 	m.on("ops", "systemd-run -q --unit migrator migrator serve --config "+config+" --data /root/data")
-	m.until("the service answers", time.Minute, func() bool { _, err := m.status(); return err == nil })
+	m.until("the service responds", time.Minute, func() bool { _, err := m.status(); return err == nil })
 }
 
 func (m *hostCluster) status() (s status.Status, err error) {
@@ -116,7 +116,7 @@ func (m *hostCluster) driveWith(limit time.Duration, done func(status.Status) bo
 	m.t.Helper()
 	var s status.Status
 	last := ""
-	m.until("the migration gets where it should", limit, func() bool {
+	m.until("the migration reaches the expected state", limit, func() bool {
 		var err error
 		if s, err = m.status(); err != nil {
 			m.t.Fatal(err)

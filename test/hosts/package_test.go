@@ -55,7 +55,7 @@ func startHostWithPackage(t *testing.T) *hostCluster {
 	m.startHost(0, m.libs+":/opt/lab/kafka-3.9.2/libs:ro", deb+":/migrator.deb:ro")
 	m.waitForBoot("ops")
 	if output := m.on("ops", installCommand); !strings.Contains(output, "migrator init --zookeeper") {
-		t.Errorf("the installation does not say how to go on:\n%s", output)
+		t.Errorf("the installation does not print the next step:\n%s", output)
 	}
 	m.on("ops", "! systemctl is-active -q migrator")
 	return m
@@ -84,7 +84,7 @@ func TestDeb_Lifecycle(t *testing.T) {
 	requireHosts(t)
 	m := startHostWithPackage(t)
 	m.on("ops", "systemctl start migrator")
-	m.until("a service without a cluster gives up and says what is missing", time.Minute, func() bool {
+	m.until("the service fails and reports that no cluster is configured", time.Minute, func() bool {
 		return strings.Contains(m.on("ops", "systemctl is-failed migrator || true"), "failed") &&
 			strings.Contains(m.on("ops", "journalctl -u migrator"), emptyConfigPosition)
 	})
@@ -94,11 +94,11 @@ func TestDeb_Lifecycle(t *testing.T) {
 	m.waitForDashboard()
 	before := m.on("ops", "systemctl show -p MainPID migrator")
 	if output := m.on("ops", installCommand); !strings.Contains(output, restartNotice(t)) {
-		t.Errorf("an upgrade does not say that it restarts the service:\n%s", output)
+		t.Errorf("the upgrade does not announce the service restart:\n%s", output)
 	}
 	m.waitForDashboard()
 	if after := m.on("ops", "systemctl show -p MainPID migrator"); after == before {
-		t.Errorf("after an upgrade the old program still runs: %s", after)
+		t.Errorf("the old process is still running after the upgrade: %s", after)
 	}
 
 	// Run as root, as the unit advises for local nodes. Their commands must be able to gain
@@ -144,7 +144,7 @@ func buildPackage(t *testing.T, kind string) string {
 // waitForDashboard waits until the dashboard responds to a local request on ops.
 func (m *hostCluster) waitForDashboard() {
 	m.t.Helper()
-	m.until("the page answers", time.Minute, func() bool {
+	m.until("the dashboard responds", time.Minute, func() bool {
 		output, err := m.httpGet("/")
 		return err == nil && strings.Contains(output, "payments")
 	})

@@ -62,8 +62,8 @@ func TestHosts_RecoverLostQuorum(t *testing.T) {
 	m.waitForVerdict(quorum.OutOfReach)
 	m.on("ops", `sed -i 's/id: 3003/id: 3004/; s/host: z3/host: k1/' `+config)
 	m.approveQuorumPlan("recover")
-	m.until("a topic can be made", time.Minute, func() bool { return m.createTopic("recovered") == nil })
-	m.until("the recovered quorum has the topic from before", time.Minute, func() bool { return m.controllerHasTopic("before") })
+	m.until("a topic can be created", time.Minute, func() bool { return m.createTopic("recovered") == nil })
+	m.until("the recovered quorum has the topic created before the failure", time.Minute, func() bool { return m.controllerHasTopic("before") })
 
 	m.do("start", "z2") // its unit starts the controller with the old metadata log and voter list
 	m.waitForBoot("z2")
@@ -72,7 +72,7 @@ func TestHosts_RecoverLostQuorum(t *testing.T) {
 	m.waitForVerdict(quorum.Healthy)
 	m.on("k1", "systemctl is-enabled kafka-controller")
 	m.do("kill", "z1")
-	m.until("a topic can be made after a second failure", 2*time.Minute, func() bool { return m.createTopic("whole") == nil })
+	m.until("a topic can be created after a second failure", 2*time.Minute, func() bool { return m.createTopic("whole") == nil })
 }
 
 // controllerHasTopic uses a dry run of CreateTopics, which the active controller answers.
@@ -107,7 +107,7 @@ func (m *hostCluster) waitForVerdict(verdicts ...quorum.Verdict) {
 			return false
 		}
 		if health.Verdict == quorum.Lost {
-			m.t.Fatal("it is taken for a lost majority")
+			m.t.Fatal("the quorum is incorrectly reported as lost")
 		}
 		return slices.Contains(verdicts, health.Verdict)
 	})

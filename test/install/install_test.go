@@ -18,11 +18,11 @@ import (
 func requireTools(t *testing.T, tools ...string) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("builds packages with their tools: the suite install runs it")
+		t.Skip("needs packaging tools; runs in the install suite")
 	}
 	for _, tool := range tools {
 		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("needs %s, a tool of Debian and its kin", tool)
+			t.Skipf("needs %s, which is available on Debian-based systems", tool)
 		}
 	}
 }
@@ -56,11 +56,11 @@ func globOne(t *testing.T, pattern string) string {
 func TestPackages(t *testing.T) {
 	requireTools(t)
 	dir := buildPackages(t)
-	t.Run("a deb comes and goes", func(t *testing.T) { testDebLifecycle(t, globOne(t, dir+"/*.deb")) })
-	t.Run("the same commit gives the same bytes", func(t *testing.T) {
+	t.Run("deb lifecycle", func(t *testing.T) { testDebLifecycle(t, globOne(t, dir+"/*.deb")) })
+	t.Run("reproducible build", func(t *testing.T) {
 		first, second := readChecksums(t, dir), readChecksums(t, buildPackages(t))
 		if first != second {
-			t.Errorf("first\n%sthen\n%s", first, second)
+			t.Errorf("checksums differ; first build:\n%ssecond build:\n%s", first, second)
 		}
 		for _, kind := range []string{".deb\n", ".rpm\n", ".tar.gz\n", ".cdx.json\n"} {
 			if !strings.Contains(first, kind) {
@@ -85,14 +85,14 @@ func testDebLifecycle(t *testing.T, deb string) {
 	t.Helper()
 	requireTools(t, "dpkg", "useradd")
 	if os.Geteuid() != 0 {
-		t.Skip("needs root, as an installation does")
+		t.Skip("installing a package requires root")
 	}
 	root := newRootFS(t)
 	dpkg := func(args ...string) string {
 		return run(t, "dpkg", append([]string{"--root=" + root, "--force-script-chrootless", "--force-depends"}, args...)...)
 	}
 	if out := dpkg("--install", deb); !strings.Contains(out, "migrator init --zookeeper") {
-		t.Errorf("an installation does not say what to do next:\n%s", out)
+		t.Errorf("the installation does not print the next step:\n%s", out)
 	}
 	for path, want := range map[string]fs.FileMode{
 		"usr/bin/migrator": 0o755, "etc/migrator/migrations.yaml": 0o644, "etc/migrator/environment": 0o600, "var/lib/migrator": 0o700 | fs.ModeDir,
@@ -110,15 +110,15 @@ func testDebLifecycle(t *testing.T, deb string) {
 	dpkg("--remove", "migrator")
 	for path, want := range map[string]string{userConfig: "migrations: [] # mine\n", journal: "history"} {
 		if text, err := os.ReadFile(path); err != nil || string(text) != want {
-			t.Errorf("after an upgrade and a removal %s holds %q, %v", path, text, err)
+			t.Errorf("after an upgrade and a removal, %s contains %q, %v", path, text, err)
 		}
 	}
 	if out := dpkg("--purge", "migrator"); !strings.Contains(out, " /var/lib/migrator") || !strings.Contains(out, " /etc/migrator/migrations.yaml") {
-		t.Errorf("a purge does not say what it takes:\n%s", out)
+		t.Errorf("the purge does not list the files that it deletes:\n%s", out)
 	}
 	for _, path := range []string{userConfig, journal} {
 		if _, err := os.Stat(path); err == nil {
-			t.Errorf("after a purge %s is still there", path)
+			t.Errorf("%s still exists after the purge", path)
 		}
 	}
 }
@@ -165,7 +165,7 @@ func TestInstall_IsSelfContained(t *testing.T) {
 		for _, found := range link.FindAllStringSubmatch(string(text), -1) {
 			links++
 			if _, err := os.Stat(filepath.Join(filepath.Dir(path), found[1])); err != nil {
-				t.Errorf("%s: a link leads nowhere once installed: %v", path, err)
+				t.Errorf("%s: broken link in the installed manual: %v", path, err)
 			}
 		}
 		return err
@@ -182,7 +182,7 @@ func TestInstall_IsSelfContained(t *testing.T) {
 		unit := filepath.Join(t.TempDir(), "migrator.service")
 		write(t, unit, strings.ReplaceAll(string(text), "/usr/bin/migrator", program))
 		if out := run(t, "systemd-analyze", "verify", "--man=no", unit); out != "" {
-			t.Errorf("systemd says of the unit:\n%s", out)
+			t.Errorf("systemd-analyze reports problems in the unit:\n%s", out)
 		}
 	})
 }

@@ -27,7 +27,7 @@ func TestClientProperties_AreSufficient(t *testing.T) {
 			c, _ := s.cluster(t)
 			argv := kind.tool(s, c.Bootstrap()[0], c.ZooKeeperConnect())
 			if out, err := c.Tool(t.Context(), "1", argv[0], argv[1:]...); err != nil {
-				t.Fatalf("Kafka's own tool: %v\n%s", err, out)
+				t.Fatalf("the Kafka tool failed: %v\n%s", err, out)
 			}
 			exit, stdout, errs := runMigrator(t.Context(), t, "init", "--zookeeper", c.ZooKeeperConnect(), "--login", s.client, "--out", "-")
 			if exit != 0 || !strings.Contains(stdout, "      client_properties: ") || strings.Contains(stdout+errs, "-secret") {
@@ -35,7 +35,7 @@ func TestClientProperties_AreSufficient(t *testing.T) {
 			}
 			s.yaml.Name = "payments"
 			if blocks, _, output := preflight(t.Context(), t, writeFile(t, c.MigrationsYAML(s.yaml))); len(blocks) > 0 {
-				t.Errorf("preflight sees less than the cluster:\n%s", output)
+				t.Errorf("preflight reports blocking findings with the client properties file:\n%s", output)
 			}
 			if s.yaml.ControllerProtocol == "SASL_SSL" {
 				s.yaml.Kafka = nil

@@ -30,16 +30,16 @@ func TestRetention_OldRecordsSurviveMigration(t *testing.T) {
 	op.drive(8*time.Minute, complete(cluster.DualWrite))
 	k.holdsAll("in KRaft mode")
 	op.goesBack(cluster.Initial, originals)
-	k.holdsAll("after the way back")
+	k.holdsAll("after the revert")
 	op.drive(10*time.Minute, finished)
 	k.holdsAll("after the migration")
 	for _, id := range c.BrokerIDs() {
 		if value, ok := op.property(id, "log.retention.ms"); !ok || value != "-1" {
-			t.Errorf("broker %d's file says log.retention.ms=%q", id, value)
+			t.Errorf("broker %d's properties file has log.retention.ms=%q", id, value)
 		}
 		raw, err := os.ReadFile(c.LogPath(id, "server.log"))
 		if err != nil || strings.Contains(string(raw), "configs could not be applied") {
-			t.Errorf("broker %d dropped its dynamic settings, or its log cannot be read: %v", id, err)
+			t.Errorf("broker %d discarded its dynamic configs, or its server log cannot be read: %v", id, err)
 		}
 	}
 }
@@ -133,7 +133,7 @@ func (k *retentionChecker) holdsAll(when string) {
 		poll(ctx, k.t, "retention "+when, func() bool { return k.countRecords(ctx, topic) == 0 })
 	}
 	if n := k.countRecords(ctx, "old"); n != oldRecords {
-		k.t.Fatalf("%s %d of %d records are there", when, n, oldRecords)
+		k.t.Fatalf("%s: %d of %d records remain", when, n, oldRecords)
 	}
 }
 

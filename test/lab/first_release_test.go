@@ -29,7 +29,7 @@ func TestFirstRelease_RollingRestartsResume(t *testing.T) {
 		name string
 		mode cluster.Mode
 		keep bool // unlimited retention through a dynamic config
-	}{{"into migration mode", cluster.ZKMigrating, false}, {"into KRaft mode", cluster.KRaft, false}, {"into KRaft mode with records kept for ever", cluster.KRaft, true}} {
+	}{{"into migration mode", cluster.ZKMigrating, false}, {"into KRaft mode", cluster.KRaft, false}, {"into KRaft mode with unlimited retention", cluster.KRaft, true}} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			k := &retentionChecker{t: t, c: startCluster(t, lab.Options{ExtraBroker: []string{"log.retention.hours=168", "log.retention.check.interval.ms=2000"}})}
@@ -44,7 +44,7 @@ func TestFirstRelease_RollingRestartsResume(t *testing.T) {
 			op.release = ""
 			op.start()
 			if c.keep {
-				op.until("the rest is void", time.Minute, func() bool {
+				op.until("the rest of the plan is canceled", time.Minute, func() bool {
 					s := op.status()
 					return s.Blocked != nil && mentionsAll(s.Blocked.What, "log.retention.ms") &&
 						slices.ContainsFunc(op.events(0), func(e record.Event) bool { return e.Kind == record.KindPlanVoid })
@@ -58,7 +58,7 @@ func TestFirstRelease_RollingRestartsResume(t *testing.T) {
 				}
 				return finished(s)
 			})
-			t.Log("plans offered to today's release:", offered)
+			t.Log("plans offered by the current release:", offered)
 			if c.keep {
 				k.holdsAll("after the migration")
 			}

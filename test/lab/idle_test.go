@@ -61,10 +61,10 @@ func TestIdleMigration_LimitsRequestRate(t *testing.T) {
 		notifications, _, err := conn.Children("/config/changes")
 		zk := with.zooKeeper - without.zooKeeper
 		id, broker := with.largestIncrease(without)
-		t.Logf("%s, %d brokers, requests a second more: %.1f at ZooKeeper (%.1f without), %.1f at broker %d; %d notices\nbroker, with: %s\nwithout: %s\nZooKeeper, with: %s\nwithout: %s",
+		t.Logf("%s, %d brokers, additional requests per second: %.1f to ZooKeeper (baseline %.1f), %.1f to broker %d; %d change notifications\nbroker with migrator: %s\nbaseline: %s\nZooKeeper with migrator: %s\nbaseline: %s",
 			rest.phase, brokers, zk, without.zooKeeper, broker, id, len(notifications), formatRates(with.brokers[id]), formatRates(without.brokers[id]), formatRates(with.zooKeeperByType), formatRates(without.zooKeeperByType))
 		if err != nil || zk > maxZooKeeperRate || broker > maxBrokerRate || len(notifications) > 10 {
-			t.Errorf("%s: want at most %d and %d requests a second more, and 10 notices: %v", rest.phase, maxZooKeeperRate, maxBrokerRate, err)
+			t.Errorf("%s: want at most %d additional requests per second to ZooKeeper, %d to a broker, and 10 change notifications: %v", rest.phase, maxZooKeeperRate, maxBrokerRate, err)
 		}
 	}
 }

@@ -25,7 +25,7 @@ func TestClientMetrics_SubscriptionBlocksUntilDeleted(t *testing.T) {
 	subscribe(t, c, "1000")
 	op.blocksFor("zookeeper-kinds", "--delete --name slow")
 	subscribe(t, c, "")
-	op.until("the block ends with the subscription", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
+	op.until("deleting the subscription unblocks the migration", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
 	op.forceElection() // the deleted subscription must not make the next controller fail
 	op.showsGate("dual-write", "pass", "")
 	op.showsGate("parity", "pass", "")
@@ -41,7 +41,7 @@ func subscribe(t *testing.T, c *lab.Cluster, interval string) {
 		t.Fatal(err)
 	}
 	defer client.Close()
-	poll(ctx, t, "a controller takes the subscription", func() bool { return alterMetrics(ctx, client, interval) == nil })
+	poll(ctx, t, "a controller accepts the subscription change", func() bool { return alterMetrics(ctx, client, interval) == nil })
 }
 
 func alterMetrics(ctx context.Context, client *kgo.Client, interval string) error {

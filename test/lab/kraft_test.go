@@ -201,7 +201,7 @@ func (k *kraft) suggestedCommand(output, verb string) []string {
 	k.t.Helper()
 	found := regexp.MustCompile("migrator (quorum "+verb+" payments[^`\n]*)").FindAllStringSubmatch(output, -1)
 	if found == nil {
-		k.t.Fatalf("no %s is offered", verb)
+		k.t.Fatalf("the output does not suggest a %s command", verb)
 	}
 	args, err := shell.Fields(found[len(found)-1][1], nil)
 	k.must(err)
@@ -242,7 +242,7 @@ func (k *kraft) tryCreateTopic(ctx context.Context, name string) error {
 func (k *kraft) createTopics(prefix string, n int) {
 	k.t.Helper()
 	for i := range n {
-		poll(k.ctx, k.t, "a topic is made", func() bool { return k.tryCreateTopic(k.ctx, fmt.Sprintf("%s-%d", prefix, i)) == nil })
+		poll(k.ctx, k.t, "a topic is created", func() bool { return k.tryCreateTopic(k.ctx, fmt.Sprintf("%s-%d", prefix, i)) == nil })
 	}
 }
 
@@ -252,7 +252,7 @@ func (k *kraft) verifyTopics() {
 	k.t.Helper()
 	k.createTopics(fmt.Sprint("proof", len(k.created)), 1)
 	var configs kadm.ResourceConfigs
-	poll(k.ctx, k.t, "a broker knows the newest topic", func() bool {
+	poll(k.ctx, k.t, "a broker has metadata for the newest topic", func() bool {
 		configs, _ = k.admin.DescribeTopicConfigs(k.ctx, k.created...)
 		newest, err := configs.On(k.created[len(k.created)-1], nil)
 		return err == nil && newest.Err == nil
@@ -260,10 +260,10 @@ func (k *kraft) verifyTopics() {
 	for _, name := range k.created {
 		c, err := configs.On(name, nil)
 		if !slices.ContainsFunc(c.Configs, func(c kadm.Config) bool { return c.Key == "retention.ms" && c.MaybeValue() == kraftRetention }) {
-			k.t.Errorf("topic %s or its setting is lost: %v %v", name, err, c.Err)
+			k.t.Errorf("topic %s or its config was lost: %v %v", name, err, c.Err)
 		}
 	}
-	k.t.Logf("figure: %d topics with their settings were looked for", len(k.created))
+	k.t.Logf("figure: checked %d topics and their configs", len(k.created))
 }
 
 // startProducer produces with acks=all. awaitAcks waits for ten more records, and end stops
@@ -291,7 +291,7 @@ func (k *kraft) startProducer() (awaitAcks, end func()) {
 	})
 	awaitAcks = func() {
 		from := acked.Load()
-		poll(k.ctx, k.t, "brokers take records", func() bool { return acked.Load() >= from+10 })
+		poll(k.ctx, k.t, "the brokers acknowledge records", func() bool { return acked.Load() >= from+10 })
 	}
 	awaitAcks()
 	return awaitAcks, func() {
@@ -303,6 +303,6 @@ func (k *kraft) startProducer() (awaitAcks, end func()) {
 		for read := map[string]bool{}; len(read) < int(acked.Load()); k.must(k.ctx.Err()) {
 			reader.PollFetches(k.ctx).EachRecord(func(r *kgo.Record) { read[string(r.Value)] = true })
 		}
-		k.t.Logf("figure: %d records read back; the slowest took %s", acked.Load(), longest.Round(100*time.Millisecond))
+		k.t.Logf("figure: %d records read back; the slowest write took %s", acked.Load(), longest.Round(100*time.Millisecond))
 	}
 }

@@ -39,7 +39,7 @@ func TestPreflight_BlocksFatalDynamicConfigs(t *testing.T) {
 		blocks, _, _ := preflight(t.Context(), t, config)
 		_, output, _ := runMigrator(t.Context(), t, "preflight", "payments", "--config", config)
 		if !slices.Equal(blocks, []string{"MIG240"}) || !strings.Contains(output, key) || strings.Contains(output, "--delete-config "+key) != deletes || strings.Contains(output, "app-secret") {
-			t.Fatalf("blocked by %v, and not for %s alone (with --delete-config: %t):\n%s", blocks, key, deletes, output)
+			t.Fatalf("blocked by %v, want only MIG240 for %s (with --delete-config: %t):\n%s", blocks, key, deletes, output)
 		}
 	}
 	expectBlockedBy(clientLogin, false)
@@ -101,7 +101,7 @@ func checkClientLogin(t *testing.T, c *lab.Cluster) {
 			t.Fatal(err)
 		}
 		defer client.Close()
-		poll(ctx, t, "a login at "+address, func() bool { return client.Ping(ctx) == nil })
+		poll(ctx, t, "a client authenticates to "+address, func() bool { return client.Ping(ctx) == nil })
 	}
 }
 
@@ -111,7 +111,7 @@ func alterBroker(t *testing.T, c *lab.Cluster, id int32, op kadm.IncrementalOp, 
 	ctx, cancel := within(t.Context(), time.Minute)
 	defer cancel()
 	admin := adminOf(t, c)
-	poll(ctx, t, fmt.Sprintf("%s changed at broker %d", key, id), func() bool { // the broker may have just restarted
+	poll(ctx, t, fmt.Sprintf("%s is changed on broker %d", key, id), func() bool { // the broker may have just restarted
 		responses, err := admin.AlterBrokerConfigs(ctx, []kadm.AlterConfig{{Op: op, Name: key, Value: &value}}, id)
 		return err == nil && firstOf(responses) == nil
 	})

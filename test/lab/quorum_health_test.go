@@ -46,7 +46,7 @@ func TestQuorum_NoRecoveryForTransientFailures(t *testing.T) {
 	k.expectOutput(k.args("probe", "--node", fmt.Sprint(voters[0])), 1)
 	k.each(k.Pause, voters[1])
 	metrics(`migrator_quorum_state{migration="payments",state="wedged"} 1`)
-	k.expect(!anyEntryHas(k.status(20, quorum.Wedged).Advice, "migrator quorum recover"), "no offer of a recovery")
+	k.expect(!anyEntryHas(k.status(20, quorum.Wedged).Advice, "migrator quorum recover"), "no advice to run recover")
 	probed := k.expectOutput([]string{"quorum", "probe", "--controllers", all, "--within", "1s"}, 1)
 	k.expect(slices.ContainsFunc(quorum.Verdicts(), func(v quorum.Verdict) bool { return !v.Commits() && strings.Contains(probed, string(v)) }), "the probe to fail with a verdict")
 	k.refuses(k.args("recover"), recovery.MajorityIntact)
@@ -56,7 +56,7 @@ func TestQuorum_NoRecoveryForTransientFailures(t *testing.T) {
 	s = k.status(24, quorum.Stopped)
 	for _, id := range voters[:2] {
 		c := s.controller(id)
-		k.expect(c.Disk == quorum.HasLog && s.mayStart(id) && strings.Contains(c.Evidence, k.DataDir(id)), fmt.Sprint("an intact log and the free space of controller ", id))
+		k.expect(c.Disk == quorum.HasLog && s.mayStart(id) && strings.Contains(c.Evidence, k.DataDir(id)), fmt.Sprint("an intact metadata log and the free space of controller ", id))
 	}
 	s = k.status(22, quorum.Down, "--controllers", all)
 	k.expect(s.Alive == 1, "one live voter")
@@ -84,7 +84,7 @@ func (k *kraft) startWatch() func(line string) {
 	var output captured
 	cmd.Stdout, cmd.Stderr = &output, &output
 	k.must(cmd.Start())
-	k.t.Cleanup(func() { _ = cmd.Wait(); k.t.Logf("watch said:\n%s", output) }) // the process is killed when the test ends
+	k.t.Cleanup(func() { _ = cmd.Wait(); k.t.Logf("watch output:\n%s", output) }) // the process is killed when the test ends
 	return func(line string) {
 		poll(k.ctx, k.t, line, func() bool {
 			resp, err := http.Get("http://" + address + "/metrics")

@@ -31,7 +31,7 @@ func TestQuorumInspect_AgreesWithKafka(t *testing.T) {
 	k.must(err)
 	snapshots, _ := filepath.Glob(filepath.Join(log, "*.checkpoint"))
 	if len(snapshots) < 2 {
-		t.Fatalf("no snapshot beside that of format: %v", snapshots)
+		t.Fatalf("no snapshot other than the bootstrap snapshot: %v", snapshots)
 	}
 	kafkaLogEnd := k.startLogReader()
 	dir, agreed, rejected := filepath.Join(k.Dir(), kraftlog.Folder), 0, 0
@@ -48,13 +48,13 @@ func TestQuorumInspect_AgreesWithKafka(t *testing.T) {
 			if how == "flipped" && f.Damage != "" { // an offset, epoch or format field, which Kafka does not validate
 				rejected++
 			} else if want := kafkaLogEnd(dir); f.Damage != "" || f.Position().String() != want {
-				t.Fatalf("%s at byte %d: %s %s, and Kafka finds %s", how, at, f.Position(), f.Damage, want)
+				t.Fatalf("%s at byte %d: %s %s, but Kafka reports %s", how, at, f.Position(), f.Damage, want)
 			} else {
 				agreed++
 			}
 		}
 	}
-	t.Logf("figure: of a segment of %d bytes, %d damaged copies end where Kafka says; %d are refused", len(segment), agreed, rejected)
+	t.Logf("figure: %d-byte segment: the log end matches Kafka's for %d corrupted copies; %d copies are rejected", len(segment), agreed, rejected)
 }
 
 // startLogReader starts one Java process and returns a function that queries it for the end of the

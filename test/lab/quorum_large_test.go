@@ -33,7 +33,7 @@ func TestQuorum_RecoversLargeMetadata(t *testing.T) {
 		for i := range perBatch {
 			topics = append(topics, fmt.Sprintf("ledger-%0100d", batch*perBatch+i))
 		}
-		poll(k.ctx, t, "ACLs are made", func() bool {
+		poll(k.ctx, t, "the ACLs are created", func() bool {
 			results, err := k.admin.CreateACLs(k.ctx, kadm.NewACLs().Topics(topics...).ResourcePatternType(kadm.ACLPatternLiteral).Allow("User:reader").Operations(kadm.OpRead))
 			return err == nil && results[0].Err == nil
 		})
@@ -74,5 +74,5 @@ func (k *kraft) runMeasured(args []string) {
 	k.t.Logf("%s", output)
 	k.must(err)
 	end := cmd.ProcessState
-	k.t.Logf("figure: %s took %.1f s, %.1f s of processor time, %d MiB", args[1], time.Since(begun).Seconds(), (end.UserTime() + end.SystemTime()).Seconds(), end.SysUsage().(*syscall.Rusage).Maxrss>>10)
+	k.t.Logf("figure: %s took %.1f s, %.1f s of CPU time, %d MiB", args[1], time.Since(begun).Seconds(), (end.UserTime() + end.SystemTime()).Seconds(), end.SysUsage().(*syscall.Rusage).Maxrss>>10)
 }

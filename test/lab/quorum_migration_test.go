@@ -33,11 +33,11 @@ func TestQuorum_RecoversDuringMigration(t *testing.T) {
 			k := newKRaft(t, c)
 			k.config, k.data, k.server = op.config, op.data, "http://"+op.listen
 			k.createTopics("orders", 5)
-			op.until("the page shows a healthy quorum", time.Minute, func() bool { return op.status().Quorum.Verdict == quorum.Healthy })
+			op.until("the status reports a healthy quorum", time.Minute, func() bool { return op.status().Quorum.Verdict == quorum.Healthy })
 			k.loseDisks(3002, 3003)
-			op.until("the page shows the loss", time.Minute, func() bool { return op.status().Quorum.Verdict == quorum.Down })
+			op.until("the status reports that the quorum is down", time.Minute, func() bool { return op.status().Quorum.Verdict == quorum.Down })
 			if summary := op.status().Story; !strings.Contains(summary.ToDo, "migrator quorum status") {
-				t.Errorf("the status leads elsewhere: %+v", summary)
+				t.Errorf("the status does not suggest `migrator quorum status`: %+v", summary)
 			}
 			op.kill()
 			if name == "replaced" {
@@ -51,11 +51,11 @@ func TestQuorum_RecoversDuringMigration(t *testing.T) {
 			}
 			op.start() // the service repairs any topic that a lost controller left incomplete in ZooKeeper
 			k.verifyTopics()
-			op.until("the page shows a whole quorum", time.Minute, func() bool { q := op.status().Quorum; return q != nil && q.Verdict == quorum.Healthy })
+			op.until("the status reports a healthy quorum again", time.Minute, func() bool { q := op.status().Quorum; return q != nil && q.Verdict == quorum.Healthy })
 			if name == "replaced" { // the migration can also continue forward
 				op.whileReverting = func(status.Status) {
 					if list, _ := op.property(1, "controller.quorum.voters"); strings.Contains(list, "3002@") {
-						t.Fatalf("the way back gives broker 1 the lost controllers: %s", list)
+						t.Fatalf("the revert configures broker 1 with the lost controllers: %s", list)
 					}
 				}
 				op.drive(4*time.Minute, func(s status.Status) bool { return s.Soak != nil && s.Soak.ElapsedSeconds > 0 })

@@ -43,7 +43,7 @@ func TestQuorum_LostSiteElectsASecondLeader(t *testing.T) {
 			k.refuses(k.args("rejoin"), recovery.StaleLeader)
 			k.each(k.Resume, 1, 2, 3001)
 			if !shape.dynamic {
-				k.expect(anyEntryHas(k.status(23, quorum.TwoLeaders).Advice, "migrator quorum rejoin"), "an offer of rejoin")
+				k.expect(anyEntryHas(k.status(23, quorum.TwoLeaders).Advice, "migrator quorum rejoin"), "advice to run rejoin")
 			}
 			k.heal(k.plan(k.args("rejoin")))
 			k.verifyTopics()
@@ -79,7 +79,7 @@ func TestQuorum_RecoversTopicsAfterAWipe(t *testing.T) {
 
 			k.each(k.Kill, k.ids...)
 			p := k.plan(k.advised(k.status(22, quorum.Lost), "recover"))
-			k.expect(p.loses(recovery.LossSinceWipe), "the loss of the records since the wipe")
+			k.expect(p.loses(recovery.LossSinceWipe), "the loss of the metadata records written since the wipe")
 			k.expectSourceTopics(p, 40)
 			k.heal(k.plan(k.advised(k.apply(p).Health, "rejoin")))
 			metrics(`migrator_quorum_state{migration="payments",state="healthy"} 1`)
@@ -116,7 +116,7 @@ func TestQuorum_RecoversAfterAVoterListEdit(t *testing.T) {
 	k.each(k.Resume, 1)
 	s := k.status(22, quorum.Down)
 	for _, id := range []int32{3002, 3003} {
-		k.expect(s.controller(id).Voter && s.hasProblem(id, quorum.NotInspected), fmt.Sprint("status to miss the original voter ", id))
+		k.expect(s.controller(id).Voter && s.hasProblem(id, quorum.NotInspected), fmt.Sprint("status to report that it did not inspect the original voter ", id))
 	}
 	k.expect(s.Configured == 3, "the new nodes not to count as voters")
 	p := k.planFromBroker(k.advised(s, "recover"))
@@ -168,5 +168,5 @@ func (k *kraft) joinSurvivorToEmptyQuorum() {
 		return leader != nil && leader.Epoch > survivor.Heard
 	})
 	k.each(k.Start, 3001)
-	poll(k.ctx, k.t, "the survivor follows", func() bool { return k.waitForVerdict(quorum.HistoryCut).Alive == 3 })
+	poll(k.ctx, k.t, "the survivor follows the new leader", func() bool { return k.waitForVerdict(quorum.HistoryCut).Alive == 3 })
 }

@@ -101,7 +101,7 @@ func loseAndRecover(k *kraft, turn int) []string {
 	done := k.expectOutput(k.suggestedCommand(plan, "recover"), 0)
 	run := k.lastRun()
 	k.expect(run != nil && len(run.Details) == len(p.Steps), "every step in the journal")
-	k.t.Logf("figure: whole again after %s", time.Since(begun).Round(time.Second))
+	k.t.Logf("figure: quorum recovered after %s", time.Since(begun).Round(time.Second))
 	k.verifyTopics()
 
 	// The second failure hits a controller that the brokers knew before the recovery.
@@ -176,7 +176,7 @@ func TestQuorum_RecoversFromABrokerDespiteKills(t *testing.T) {
 			k.each(k.Kill, k.votersLeaderFirst()[0])
 			k.verifyTopics()
 			if starts, _ := k.Starts(1); starts != 1+min(1, shape.spares) {
-				t.Errorf("broker 1 was started %d times: once more only if its list lacks a voter", starts)
+				t.Errorf("broker 1 was started %d times, want a restart only if its voter list is incomplete", starts)
 			}
 		})
 	}
@@ -229,7 +229,7 @@ func TestQuorum_ReportsLostMetadataRecords(t *testing.T) {
 		k.must(os.RemoveAll(filepath.Join(k.DataDir(id), kraftlog.Folder)))
 	}
 	p := k.plan(k.args("recover"))
-	k.expect(p.loses(recovery.LossCommitted) && anyEntryHas(p.Price, "quorum watch"), "a loss of records that watch saw committed")
+	k.expect(p.loses(recovery.LossCommitted) && anyEntryHas(p.Price, "quorum watch"), "a loss of metadata records that watch saw committed")
 	acceptLoss := p.Sentences[len(p.Sentences)-1]
 	k.expectOutput(p.approval[:len(p.approval)-2], 4, acceptLoss)
 	k.refuses(k.args("recover", "--digest", "0123"), recovery.PlanChanged)
@@ -281,7 +281,7 @@ func TestQuorum_RecoversWithoutControllerDisks(t *testing.T) {
 	k.must(err)
 	k.must(os.WriteFile(segments[len(segments)-1], append(last, last[:30]...), 0o600))
 	p := k.plan(k.args("recover"))
-	k.expect(p.Source == voters[0], "the survivor's torn log to be the source")
+	k.expect(p.Source == voters[0], "the survivor's torn metadata log to be the source")
 	k.apply(p)
 	k.verifyTopics()
 }
@@ -323,12 +323,12 @@ func TestQuorum_RecoversInteractivelyWithSASL(t *testing.T) {
 	k.waitForVerdict(quorum.Lost)
 	k.writeConfig(k.ids[2:]...)
 	if exit, _ := k.recoverInteractively(func(string) string { return "yes" }); exit != 4 {
-		t.Errorf("yes in place of a sentence: exit %d", exit)
+		t.Errorf("typing yes instead of the confirmation sentence: exit %d, want 4", exit)
 	}
 	exit, output := k.recoverInteractively(func(sentence string) string { return sentence })
 	journalData, err := os.ReadFile(filepath.Join(recoveryrun.Dir(k.data, "payments"), "journal.db"))
 	if k.must(err); exit != 0 || strings.Contains(output+string(journalData), password) {
-		t.Fatalf("exit %d, or the password is shown or journalled", exit)
+		t.Fatalf("exit %d, or the password appears in the output or the journal", exit)
 	}
 	k.verifyTopics()
 }

@@ -34,7 +34,7 @@ func TestRender_KafkaAcceptsEveryMode(t *testing.T) {
 	var all []renderedFile
 	for i, output := range validateWithKafka(t, files) {
 		if output != "ok" {
-			t.Logf("%s: Kafka does not take it as it is: %s", files[i], output)
+			t.Logf("%s: Kafka rejects the original file: %s", files[i], output)
 			continue
 		}
 		accepted++
@@ -49,12 +49,12 @@ func TestRender_KafkaAcceptsEveryMode(t *testing.T) {
 	}
 	for i, output := range validateWithKafka(t, paths) {
 		if output != "ok" {
-			t.Errorf("Kafka took %s and refuses what it becomes for %s: %s\n%s", all[i].from, all[i].what, output, all[i].file)
+			t.Errorf("Kafka accepts %s but rejects the file rendered for %s: %s\n%s", all[i].from, all[i].what, output, all[i].file)
 		}
 	}
-	t.Logf("%d of %d files are taken as they are", accepted, len(files))
+	t.Logf("Kafka accepts %d of %d original files", accepted, len(files))
 	if accepted == 0 {
-		t.Error("none was rendered")
+		t.Error("no file was rendered")
 	}
 }
 
@@ -140,7 +140,7 @@ func validateWithKafka(t *testing.T, files []string) []string {
 	}
 	lines := strings.Split(strings.TrimSuffix(string(output), "\n"), "\n")
 	if len(lines) != len(files) {
-		t.Fatalf("%d answers for %d files: %s", len(lines), len(files), output)
+		t.Fatalf("%d results for %d files: %s", len(lines), len(files), output)
 	}
 	return lines
 }

@@ -30,7 +30,7 @@ func TestPreflight_ReportsRevertBlockers(t *testing.T) {
 		t.Fatal(err)
 	}
 	if blocks, _, output := preflight(ctx, t, config); !slices.Contains(blocks, "MIG431") {
-		t.Errorf("a login that may only read: blocks %v\n%s", blocks, output)
+		t.Errorf("read-only credentials: blocks %v\n%s", blocks, output)
 	}
 	if err := conn.AddAuth("digest", []byte("admin:admin")); err != nil {
 		t.Fatal(err)
@@ -47,11 +47,11 @@ func TestPreflight_ReportsRevertBlockers(t *testing.T) {
 				Data: []byte(`{"version":2,"entity_path":"topics/orders"}`), Acl: zk.WorldACL(zk.PermAll)})
 		}
 		if _, err := conn.Multi(ops...); err != nil {
-			t.Fatalf("notice %d: %v", first, err)
+			t.Fatalf("create change notification %d: %v", first, err)
 		}
 	}
 	_, warnings, output := preflight(ctx, t, config)
 	if !slices.Contains(warnings, "MIG249") || !lineMentions(output, "MIG249", "/config/changes", fmt.Sprint(notifications)) {
-		t.Errorf("%d notices: warnings %v\n%s", notifications, warnings, output)
+		t.Errorf("%d change notifications: warnings %v\n%s", notifications, warnings, output)
 	}
 }

@@ -35,6 +35,6 @@ func checkConfigTable(t *testing.T, version, ours string) {
 		t.Fatalf("%v: %s", err, output)
 	}
 	if diff := cmp.Diff(string(output), ours); diff != "" {
-		t.Errorf("the table of %s in internal/kafka/configdef (-Kafka's +ours); put Kafka's lines there:\n%s", version, diff)
+		t.Errorf("the table for %s in internal/kafka/configdef differs (-Kafka +table); update it to match Kafka:\n%s", version, diff)
 	}
 }

@@ -89,7 +89,7 @@ func (tr upgrader) driveUntilGateFails(gate string, values ...string) {
 		return finished(s) || gateMentions(s, gate, "fail", values...) && mentionsAll(s.Story.Why, values...)
 	})
 	if finished(s) {
-		tr.t.Fatalf("nothing was held by %s with %q", gate, values)
+		tr.t.Fatalf("gate %s did not block the upgrade for %q", gate, values)
 	}
 }
 
@@ -104,13 +104,13 @@ func (tr upgrader) revertAfterFirstBroker(from string, to cluster.Phase, restart
 	})
 	tr.rests()
 	tr.dies(deaths...)
-	tr.until("the way back is taken", time.Minute, func() bool {
+	tr.until("the revert is approved", time.Minute, func() bool {
 		exit, _, _ := tr.run("revert", tr.name, "--to", string(to), "--digest", tr.wayBack(to).Digest, "--confirm", tr.name)
 		return exit == 0
 	})
 	tr.driveUntilOffered(restartAt)
 	if now := tr.files(tr.c.BrokerIDs()); !maps.Equal(now, files) {
-		tr.t.Errorf("back from %s, the files are not what they were: %v", from, now)
+		tr.t.Errorf("the revert from %s did not restore the properties files: %v", from, now)
 	}
 }
 
@@ -138,12 +138,12 @@ func (tr upgrader) finishAndVerify() {
 	tr.keptZnodes("last")
 	for id, file := range tr.files(tr.nodes()) {
 		if strings.Contains(file, "\nzookeeper.") || strings.Contains(file, "\ncontroller.quorum.voters") {
-			tr.t.Errorf("the file of node %d:\n%s", id, file)
+			tr.t.Errorf("the properties file of node %d still has ZooKeeper or static quorum properties:\n%s", id, file)
 		}
 	}
 	for _, name := range tr.c.ZooKeeperNames() {
 		if runs, err := tr.c.Running(tr.t.Context(), name); runs || err != nil {
-			tr.t.Errorf("%s runs: %t, %v", name, runs, err)
+			tr.t.Errorf("%s: running = %t, %v; want it stopped", name, runs, err)
 		}
 	}
 	ackedAgain(tr.t.Context(), tr.t, tr.writer, 3)
@@ -158,7 +158,7 @@ func (tr upgrader) finishAndVerify() {
 		}
 	}
 	tr.t.Logf("%+v", stats.Probes)
-	tr.t.Logf("%d records acknowledged, %d read back; the service died %d times", v.Acked, v.ReadBack, tr.kills)
+	tr.t.Logf("%d records acknowledged, %d read back; the service was killed %d times", v.Acked, v.ReadBack, tr.kills)
 }
 
 // The test kills the service after each kind of upgrade action. It also includes two conditions
@@ -261,7 +261,7 @@ func TestUpgrade_AfterFinalizeWithZooKeeperOff(t *testing.T) {
 		t.Fatalf("--skip exited %d: %s%s", exit, out, errs)
 	}
 	if s := tr.drive(time.Minute, finished); s.Revert.Software != lab.DefaultVersion {
-		t.Errorf("without the features the way back is %+v", s.Revert)
+		t.Errorf("unexpected revert target after skipping the features plan: %+v", s.Revert)
 	}
 	tr.checkVersion(release.Newest, tr.nodes()...)
 }

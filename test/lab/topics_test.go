@@ -28,7 +28,7 @@ func adminAt(t *testing.T, seeds ...string) *kadm.Client {
 // know every broker yet.
 func makeTopic(ctx context.Context, t *testing.T, admin *kadm.Client, partitions int32, replicas int16, configs map[string]*string, topic string) {
 	t.Helper()
-	poll(ctx, t, "the controller knows brokers enough for topic "+topic, func() bool {
+	poll(ctx, t, "enough brokers are registered to create topic "+topic, func() bool {
 		_, err := admin.CreateTopic(ctx, partitions, replicas, configs, topic)
 		if err != nil && !errors.Is(err, kerr.InvalidReplicationFactor) {
 			t.Fatal(err)

@@ -32,7 +32,7 @@ func TestControllerFault_UnparsableConfigValue(t *testing.T) {
 		t.Fatal(err)
 	}
 	const fix = "--entity-name orders --alter --add-config min.insync.replicas=2"
-	op.until("the status names the value before the broker, and its cure", time.Minute, func() bool {
+	op.until("the status reports the controller fault and the command that fixes the value", time.Minute, func() bool {
 		s := op.status()
 		return strings.Contains(s.Detail, "quorum controller fault") && slices.ContainsFunc(s.Gates, func(g status.Gate) bool {
 			return g.Name == "no-controller-fault" && strings.Contains(g.ToDo, fix)
@@ -40,7 +40,7 @@ func TestControllerFault_UnparsableConfigValue(t *testing.T) {
 	})
 	t.Log(op.status().Detail)
 	two := "2"
-	poll(ctx, t, "a controller takes the right value", func() bool {
+	poll(ctx, t, "a controller accepts the corrected value", func() bool {
 		responses, err := admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{{Op: kadm.SetConfig, Name: "min.insync.replicas", Value: &two}}, "orders")
 		return err == nil && firstOf(responses) == nil
 	})

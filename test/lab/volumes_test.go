@@ -25,7 +25,7 @@ func TestRevert_WithMountPointsAndKilledBrokers(t *testing.T) {
 			t.Fatal(err)
 		}
 		if output, err := exec.Command("mount", "-t", "tmpfs", "-o", "size=256m", "tmpfs", dir).CombinedOutput(); err != nil {
-			t.Fatalf("mount a volume, as root: %v: %s", err, output)
+			t.Fatalf("mount a volume (requires root): %v: %s", err, output)
 		}
 		t.Cleanup(func() {
 			if output, err := exec.Command("umount", "-l", dir).CombinedOutput(); err != nil {

@@ -38,12 +38,12 @@ func TestLinks_Resolve(t *testing.T) {
 				to = path.Join(path.Dir(p.Path), file)
 			}
 			if _, err := os.Stat(filepath.Join(root, to)); err != nil {
-				t.Errorf("%s leads to %s, which does not exist", p.At(l.Line), to)
+				t.Errorf("%s links to %s, which does not exist", p.At(l.Line), to)
 				continue
 			}
 			i := slices.IndexFunc(all, func(other docgen.Page) bool { return other.Path == to })
 			if anchor != "" && (i < 0 || !all[i].Anchors[anchor]) {
-				t.Errorf("%s leads to %s, which has no heading #%s", p.At(l.Line), to, anchor)
+				t.Errorf("%s links to %s, which has no heading #%s", p.At(l.Line), to, anchor)
 			}
 		}
 	}
@@ -70,7 +70,7 @@ func TestReferencedPages_Exist(t *testing.T) {
 	}
 	for path, by := range named {
 		if _, err := os.Stat(filepath.Join(root, path)); err != nil {
-			t.Errorf("%s names %s, which does not exist", by, path)
+			t.Errorf("%s refers to %s, which does not exist", by, path)
 		}
 	}
 }

@@ -54,7 +54,7 @@ func TestSessions_MatchManual(t *testing.T) {
 				}
 			}
 			if s.played == 0 {
-				t.Error("no block of the kind sh or console has a command of migrator")
+				t.Error("no sh or console block contains a migrator command")
 			}
 		})
 	}
@@ -168,7 +168,7 @@ func (s *session) play(location string, ex exchange) bool {
 		return false
 	}
 	if len(ex.output) > 0 && !docgen.Shows(ex.output, output) {
-		s.t.Errorf("%s: $ %s\nThe page shows:\n%s\n\nmigrator prints:\n%s\n\nNumbers may differ, and ... stands for any text, or as a line of its own for any lines.",
+		s.t.Errorf("%s: $ %s\nThe page shows:\n%s\n\nmigrator prints:\n%s\n\nNumbers may differ. An ellipsis (...) matches any text; on its own line, it matches any number of lines.",
 			location, ex.command, strings.Join(ex.output, "\n"), output)
 		return false
 	}
@@ -237,7 +237,7 @@ func (s *session) serve(location string) {
 	for {
 		select {
 		case <-timeout:
-			s.t.Fatalf("%s: the service offers nothing after three minutes", location)
+			s.t.Fatalf("%s: the service did not offer a plan within three minutes", location)
 		case <-ticker.C:
 			resp, err := http.Get("http://" + s.server + "/api/v1/migrations/" + s.cluster.Name + "/wait?for=your-turn&timeout=30s")
 			if err != nil {

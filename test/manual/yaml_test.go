@@ -47,13 +47,13 @@ func TestYAMLExamples_AreValid(t *testing.T) {
 					_, err = config.Parse("migrations.yaml", file)
 				}
 				if err != nil {
-					t.Errorf("%s: migrator does not take this block (if it is another program's, write the name of its file behind ```yaml):\n%s\n%v", p.At(b.Line), snippet, err)
+					t.Errorf("%s: migrator rejects this block (if it belongs to another program, add its file name after ```yaml):\n%s\n%v", p.At(b.Line), snippet, err)
 				}
 			}
 		}
 	}
 	if checked == 0 {
-		t.Error("no page has a block of YAML")
+		t.Error("no page has a YAML block")
 	}
 }
 

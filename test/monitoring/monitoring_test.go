@@ -28,7 +28,7 @@ import (
 	"migrator/test/docgen"
 )
 
-var update = flag.Bool("update", false, "rewrite the page about metrics")
+var update = flag.Bool("update", false, "regenerate the metrics reference")
 
 const (
 	rules     = "../../deploy/prometheus/migrator.rules.yml"
@@ -93,7 +93,7 @@ func dashboardQueries(t *testing.T) []string {
 	var out []string
 	for _, p := range board.Panels {
 		if len(p.Targets) == 0 {
-			t.Errorf("the panel %q shows nothing", p.Title)
+			t.Errorf("panel %q has no queries", p.Title)
 		}
 		for _, q := range p.Targets {
 			out = append(out, strings.NewReplacer("$__rate_interval", "5m", "$migration", "payments").Replace(q.Expr))
@@ -134,7 +134,7 @@ func TestQueries_UseExportedMetrics(t *testing.T) {
 				name, labels, _ := strings.Cut(line, "{")
 				return name == m[1] && !slices.ContainsFunc(wanted, func(label string) bool { return !strings.Contains(labels, label) })
 			}) {
-				t.Errorf("the service shows no %s%s, which is asked for in\n%s", m[1], m[2], expr)
+				t.Errorf("the service does not export %s%s, which is used in\n%s", m[1], m[2], expr)
 			}
 		}
 	}
@@ -154,7 +154,7 @@ func TestAlerts_EachHasFiringTest(t *testing.T) {
 	tests := read(t, ruleTests)
 	for _, alert := range find(read(t, rules), `- alert: (\w+)`) {
 		if !regexp.MustCompile(`alertname: ` + alert + `\n\s+exp_alerts:`).MatchString(tests) {
-			t.Errorf("%s: no test says when it comes", alert)
+			t.Errorf("%s: no rule test makes this alert fire", alert)
 		}
 	}
 }

@@ -129,7 +129,7 @@ func (b *testbed) waitForLog(t *testing.T, id int32, good func(facts.Lines) bool
 			return s
 		}
 		if time.Now().After(limit) {
-			t.Fatalf("node %d says %+v, %s", id, lines, s.Lines[id].Cause())
+			t.Fatalf("timed out waiting for the server log of node %d: %+v, %s", id, lines, s.Lines[id].Cause())
 		}
 	}
 }
@@ -141,11 +141,11 @@ func (b *testbed) checkSnapshot(t *testing.T, s facts.Snapshot) {
 	for _, n := range b.m.Nodes {
 		runs, ok := s.Running[n.ID].Get()
 		if _, serves := end.Modes[n.ID]; !ok || runs != serves {
-			t.Errorf("node %d runs: %v %s, the cluster says %v", n.ID, runs, s.Running[n.ID].Cause(), serves)
+			t.Errorf("node %d: running = %v %s, but the simulator reports %v", n.ID, runs, s.Running[n.ID].Cause(), serves)
 		}
 		file, ok := s.Files[n.ID].Get()
 		if !ok || file.SHA256 != end.Files[n.ID] || end.Modes[n.ID] != "" && file.Mode != end.Modes[n.ID] {
-			t.Errorf("node %d has the file %s in mode %q %s, the cluster says %s and %q", n.ID, file.SHA256, file.Mode, s.Files[n.ID].Cause(), end.Files[n.ID], end.Modes[n.ID])
+			t.Errorf("node %d has the file %s in mode %q %s, but the simulator reports %s and %q", n.ID, file.SHA256, file.Mode, s.Files[n.ID].Cause(), end.Files[n.ID], end.Modes[n.ID])
 		}
 	}
 }
@@ -167,19 +167,19 @@ func TestBroker_StartsInTheModeOfItsFile(t *testing.T) {
 	was, _ := s.Files[1].Get()
 	b.write(t, 1, plan.Roll, append(slices.Clone(was.Content), "zookeeper.metadata.migration.enable=true\n"...))
 	if p, err := remote.NewLocal().Find(t.Context(), n.Properties); err == nil {
-		t.Errorf("it was stopped, and process %s is there", p.PID)
+		t.Errorf("the broker was stopped, but process %s still exists", p.PID)
 	}
 	b.do(t, 1, plan.Roll, plan.Action{Kind: plan.Start, Argv: n.Commands.Start})
 	s = b.waitForLog(t, 1, hasStarted)
 	if _, err := remote.NewLocal().Find(t.Context(), n.Properties); err != nil {
-		t.Errorf("it runs, and no process is found: %v", err)
+		t.Errorf("the broker is running, but its process was not found: %v", err)
 	}
 	b.checkSnapshot(t, s)
 	if got := b.c.End().Modes[1]; got != cluster.ZKMigrating {
-		t.Errorf("it runs in mode %q", got)
+		t.Errorf("the broker runs in unexpected mode %q", got)
 	}
 	if metas, _ := s.Meta[1].Get(); len(metas) != 1 || metas[0].ClusterID != b.c.ClusterID() || metas[0].NodeID != "1" {
-		t.Errorf("its folders: %+v", metas)
+		t.Errorf("unexpected meta.properties in the log directories: %+v", metas)
 	}
 }
 
@@ -221,7 +221,7 @@ func TestController_NeedsAFileAndAFormattedDirectory(t *testing.T) {
 	s := b.poll(t)
 	b.checkSnapshot(t, s)
 	if metas, _ := s.Meta[first.ID].Get(); len(metas) != 1 || metas[0].Version != 1 || metas[0].DirectoryID == "" {
-		t.Errorf("its folders: %+v", metas)
+		t.Errorf("unexpected meta.properties in the log directories: %+v", metas)
 	}
 }
 

@@ -77,7 +77,7 @@ func BenchmarkRound(b *testing.B) {
 	since := currentUsage(b)
 	for s := o.Round(b.Context(), want); !s.MinISR.Known() || !s.Log.Known() || !s.Metadata.Known(); s = o.Round(b.Context(), want) {
 		if time.Since(since.at) > time.Minute {
-			b.Fatalf("not everything is known: %s; %s; %s", s.MinISR.Cause(), s.Log.Cause(), s.Metadata.Cause())
+			b.Fatalf("some facts are still unknown: %s; %s; %s", s.MinISR.Cause(), s.Log.Cause(), s.Metadata.Cause())
 		}
 	}
 	first := currentUsage(b)

@@ -63,7 +63,7 @@ func serveAsChild(spec string) error {
 	m := c.Migration()
 	f.Describe(&m)
 	if err := json.NewEncoder(os.Stdout).Encode(m); err != nil {
-		return fmt.Errorf("say where the cluster is: %w", err)
+		return fmt.Errorf("print the cluster configuration: %w", err)
 	}
 	_, err = io.Copy(io.Discard, os.Stdin)
 	return err
@@ -94,7 +94,7 @@ func startChild(t testing.TB, s size) config.Migration {
 		if err := cmd.Wait(); err != nil {
 			t.Error(err)
 		}
-		t.Logf("the fakes took %s of processor time", cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
+		t.Logf("the fake servers used %s of CPU time", cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
 	})
 	var m config.Migration
 	if err := json.NewDecoder(out).Decode(&m); err != nil {

@@ -22,7 +22,7 @@ func TestCanary_ReadsBackRecordsAndConfigChanges(t *testing.T) {
 	}
 	for limit := time.Now().Add(30 * time.Second); client.Stats().Acked < 50 || client.Stats().MetadataAccepted < 3; {
 		if time.Now().After(limit) {
-			t.Fatalf("it gets nowhere: %+v", client.Stats())
+			t.Fatalf("timed out waiting for the canary's writes: %+v", client.Stats())
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
@@ -35,12 +35,12 @@ func TestCanary_ReadsBackRecordsAndConfigChanges(t *testing.T) {
 	}
 	marker := client.Stats().LastMetadataWrite
 	if got := c.Topics().Configs[topic][marker.Key]; got < marker.Value {
-		t.Errorf("%s is %q, accepted was %q", marker.Key, got, marker.Value)
+		t.Errorf("%s is %q, but the last accepted value was %q", marker.Key, got, marker.Value)
 	}
 	if e, err := kafkaadmin.ElectPreferred(t.Context(), target, nil); err != nil || e.Elected != 0 {
-		t.Errorf("an election that nobody needs: %+v, %v", e, err)
+		t.Errorf("want no leader changes from the preferred leader election, got %+v, %v", e, err)
 	}
 	if err := canary.DeleteTopic(t.Context(), target, topic); err != nil || len(c.Topics().Topics) != 1 {
-		t.Errorf("%v, left are %d topics", err, len(c.Topics().Topics))
+		t.Errorf("%v; %d topics remain, want 1", err, len(c.Topics().Topics))
 	}
 }

@@ -39,7 +39,7 @@ func (r notifyingObserver) Round(ctx context.Context, want observe.Want) facts.S
 type idle struct{}
 
 func (idle) Do(context.Context, execute.Task) (execute.Result, error) {
-	return execute.Result{}, errors.New("nothing is performed at rest")
+	return execute.Result{}, errors.New("unexpected action in an idle service")
 }
 
 func (idle) Probe(context.Context, execute.Task) (execute.Probed, string, error) {

@@ -60,7 +60,7 @@ func advanceToDualWrite(t testing.TB, c *simcluster.Cluster) {
 	deadline := time.Now().Add(time.Minute)
 	for c.End().State != cluster.StateMigration {
 		if time.Now().After(deadline) {
-			t.Fatalf("no dual-write, but %s", c.End().State)
+			t.Fatalf("the cluster did not reach dual-write; its state is %s", c.End().State)
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
@@ -141,10 +141,10 @@ func compareFact[T any](t *testing.T, name string, want, got facts.Fact[T], opts
 	w, known := want.Get()
 	g, ok := got.Get()
 	if !known || !ok {
-		t.Errorf("%s: expected %v %s, read %v %s", name, known, want.Cause(), ok, got.Cause())
+		t.Errorf("%s: known to the simulator: %v %s, known to the observer: %v %s", name, known, want.Cause(), ok, got.Cause())
 		return
 	}
 	if diff := cmp.Diff(w, g, append(opts, cmpopts.EquateEmpty())...); diff != "" {
-		t.Errorf("%s is not what was read (-cluster +read):\n%.3000s", name, diff)
+		t.Errorf("%s differs (-simulated +observed):\n%.3000s", name, diff)
 	}
 }

@@ -23,7 +23,7 @@ func openLockedSession(t *testing.T, connection string) *execute.ZNodes {
 		t.Fatal(err)
 	}
 	if err := z.Writable(t.Context()); err != nil || !z.Held() {
-		t.Fatalf("the lock is held %t, and written: %v", z.Held(), err)
+		t.Fatalf("lock held: %t, write check: %v", z.Held(), err)
 	}
 	return z
 }
@@ -38,7 +38,7 @@ func TestRevertTransaction_ReturnsControlToTheBrokers(t *testing.T) {
 	}
 	t.Cleanup(reader.Close)
 	if refused, err := reader.Refused(t.Context(), []string{zkread.StatePath("orders", 0)}); err != nil || len(refused) > 0 {
-		t.Errorf("refused %v: %v", refused, err)
+		t.Errorf("denied operations %v: %v", refused, err)
 	}
 
 	epoch, err := reader.ControllerEpoch(t.Context())
@@ -51,17 +51,17 @@ func TestRevertTransaction_ReturnsControlToTheBrokers(t *testing.T) {
 	}
 	raised, old := epoch.Value+7, epoch.ZnodeVersion-1
 	if err := z.Back(t.Context(), execute.ZnodesBack{EpochVersion: old, Controller: &holder.ZnodeVersion}); err == nil {
-		t.Error("a transaction with a version that is gone went through")
+		t.Error("a transaction with a stale znode version succeeded")
 	}
 	if end := c.End(); end.Holder != cluster.Controller {
-		t.Errorf("after a refused transaction /controller is held by a %s", end.Holder)
+		t.Errorf("after a rejected transaction, /controller is held by a %s", end.Holder)
 	}
 	if err := z.Back(t.Context(), execute.ZnodesBack{EpochVersion: epoch.ZnodeVersion, RaiseTo: &raised, Controller: &holder.ZnodeVersion}); err != nil {
 		t.Fatal(err)
 	}
 	for deadline := time.Now().Add(20 * time.Second); c.End().Holder != cluster.Broker; time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatal("no broker has taken /controller")
+			t.Fatal("no broker has claimed /controller")
 		}
 	}
 	if after, err := reader.ControllerEpoch(t.Context()); err != nil || after.Value <= raised {

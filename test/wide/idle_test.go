@@ -30,9 +30,9 @@ func TestLargeCluster_LimitsIdleRequestRate(t *testing.T) {
 			runRehearsal(t, m, phase, false)
 			m.Gates.PollInterval, m.Gates.GoodPolls = 2*time.Second, 3 // the defaults of migrations.yaml
 			zooKeeper, brokers := measureIdleRates(t, m, front.Asked)
-			t.Logf("60 brokers, requests a second: %.1f at ZooKeeper, %.1f at the busiest node", zooKeeper, brokers)
+			t.Logf("60 brokers, requests per second: %.1f to ZooKeeper, %.1f to the busiest node", zooKeeper, brokers)
 			if zooKeeper > maxZooKeeperRate || brokers > maxBrokerRate {
-				t.Errorf("want at most %d at ZooKeeper and %d at a node", maxZooKeeperRate, maxBrokerRate)
+				t.Errorf("want at most %d requests per second to ZooKeeper and %d to any node", maxZooKeeperRate, maxBrokerRate)
 			}
 		})
 	}

@@ -55,7 +55,7 @@ func runRehearsal(t *testing.T, m config.Migration, to cluster.Phase, revert boo
 	o := rehearse.Existing{File: config.File{Path: "migrations.yaml", Migrations: []config.Migration{m}}, Name: m.Name,
 		Out: filepath.Join(t.TempDir(), "out"), To: to, Revert: revert, Patience: 5 * time.Minute, Stderr: t.Output()}
 	if r, err := o.Rehearse(t.Context()); err != nil || r.Result != rehearse.Green {
-		t.Fatalf("up to %s, back %t: %s: %v", to, revert, r.Result, err)
+		t.Fatalf("rehearsal to %s (revert: %t): %s: %v", to, revert, r.Result, err)
 	}
 }
 
@@ -70,10 +70,10 @@ func checkCluster(t *testing.T, c *simcluster.Cluster, mode cluster.Mode, topics
 		}
 	}
 	if end.Short > 0 || len(end.Topics) != topics {
-		t.Errorf("%d partitions lack a replica; %d topics in both stores, want %d", end.Short, len(end.Topics), topics)
+		t.Errorf("%d under-replicated partitions; %d topics in ZooKeeper and the metadata log, want %d", end.Short, len(end.Topics), topics)
 	}
 	if broken := c.Violations(); len(broken) > 0 {
-		t.Errorf("rules broken: %v", broken)
+		t.Errorf("invariant violations: %v", broken)
 	}
 	return end
 }
@@ -94,7 +94,7 @@ func migrateRevertAndFinalize(t *testing.T, brokers, racks, topics int) {
 	reverted := checkCluster(t, c, cluster.ZK, topics+1) // including the canary topic
 	for id, file := range before.Files {
 		if reverted.Files[id] != file {
-			t.Errorf("the way back left broker %d another file than it had", id)
+			t.Errorf("the revert did not restore the properties file of broker %d", id)
 		}
 	}
 	runRehearsal(t, m, cluster.Finalize, false)

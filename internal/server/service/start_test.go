@@ -119,7 +119,7 @@ func TestFirstReleaseJournal_EveryPlanResumes(t *testing.T) {
 		s := start(t, dir, name)
 		m, _ := s.Machine(name)
 		if st := m.Status(); st.Plan == nil || !st.Plan.Running || st.Plan.Phase != phase || st.Step == nil {
-			t.Errorf("the plan %s does not go on: %s, plan %+v", phase, st.Headline, st.Plan)
+			t.Errorf("plan %s did not resume: %s, plan %+v", phase, st.Headline, st.Plan)
 		}
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
@@ -143,7 +143,7 @@ func TestFirstReleaseJournal_OpensAndAppends(t *testing.T) {
 	m, _ := s.Machine("rolling")
 	st := m.Status()
 	if st.Seq != 96 || st.Plan == nil || st.Plan.Phase != cluster.Hybrid {
-		t.Fatalf("entry %d, want 96 and the plan hybrid", st.Seq)
+		t.Fatalf("entry %d, want 96 and the hybrid plan", st.Seq)
 	}
 	b := book{s.store, "rolling"}
 	ended := record.Body{Outcome: &record.Outcome{Step: "roll-broker-3", Action: "stop-3", OK: true}}
@@ -155,7 +155,7 @@ func TestFirstReleaseJournal_OpensAndAppends(t *testing.T) {
 	}
 	m, _ = start(t, dir, "rolling").Machine("rolling")
 	if st := m.Status(); st.Seq != 97 {
-		t.Errorf("entry %d after it went on, want 97", st.Seq)
+		t.Errorf("entry %d after appending and reopening, want 97", st.Seq)
 	}
 }
 
@@ -213,7 +213,7 @@ func TestOpen_RestoresPlanForThousandBrokers(t *testing.T) {
 	}
 	var body record.Body
 	if err := json.Unmarshal(entries[0].Body, &body); err != nil || len(body.Approved.Plan.Steps[0].Diffs) != 1000 || len(body.Approved.Short) != 200_000 {
-		t.Errorf("%v: the history does not show all of the approval", err)
+		t.Errorf("%v: the journal does not return the complete approval", err)
 	}
 }
 
@@ -265,7 +265,7 @@ func BenchmarkStartAfterAWeek(b *testing.B) {
 	for _, c := range []struct {
 		name     string
 		baseline bool
-	}{{"every minute journalled, every entry folded", true}, {"changes journalled, from the stored state", false}} {
+	}{{"per-minute entries with full replay", true}, {"changes only with checkpoint", false}} {
 		b.Run(c.name, func(b *testing.B) {
 			dir := b.TempDir()
 			store, err := journal.Open(dir, known)
