@@ -47,26 +47,26 @@ func TestGoesAhead_OvertakesABlockedBatch(t *testing.T) {
 		want   restartorder.Ahead
 		why    string
 	}{
-		{"the plan's order while the gates of the first pass", node, disjointTopics(), nil, restartorder.Ahead{}, ""},
-		{"another one when they do not", node, disjointTopics("one"), nil, restartorder.Ahead{Step: "roll-broker-3"}, "broker 1 waits: isr-full fail: one-0: ISR 1 of replicas 1, 4; broker 3 is restarted first"},
-		{"never the one that comes last", node, disjointTopics("one", "three"), nil, restartorder.Ahead{}, "no other batch can be restarted in the meantime"},
-		{"nobody where the gate is not about the batch", node, func() facts.Snapshot {
+		{"keeps the planned order while the first batch passes its gates", node, disjointTopics(), nil, restartorder.Ahead{}, ""},
+		{"picks another batch when the first is blocked", node, disjointTopics("one"), nil, restartorder.Ahead{Step: "roll-broker-3"}, "broker 1 waits: isr-full fail: one-0: ISR 1 of replicas 1, 4; broker 3 is restarted first"},
+		{"never picks the last batch", node, disjointTopics("one", "three"), nil, restartorder.Ahead{}, "no other batch can be restarted in the meantime"},
+		{"picks no batch when a cluster-wide gate blocks", node, func() facts.Snapshot {
 			s := disjointTopics("one")
 			s.Reassigning = facts.Unknown[[]facts.Reassignment]("timed out", "test", s.Begun)
 			return s
 		}(), nil, restartorder.Ahead{}, ""},
-		{"nobody while it is paused", node, disjointTopics("one"), func(b *story) { b.add(record.KindPaused, record.Body{}) }, restartorder.Ahead{}, ""},
-		{"the first keeps its turn while it is only unknown", node, func() facts.Snapshot {
+		{"picks no batch while paused", node, disjointTopics("one"), func(b *story) { b.add(record.KindPaused, record.Body{}) }, restartorder.Ahead{}, ""},
+		{"keeps the order while a gate of the first batch is unknown", node, func() facts.Snapshot {
 			s := disjointTopics()
 			delete(s.Settings, 1)
 			return s
 		}(), nil, restartorder.Ahead{}, ""},
-		{"who could go is asked first what it runs with", node, func() facts.Snapshot {
+		{"queries the configs of a candidate first", node, func() facts.Snapshot {
 			s := disjointTopics("one")
 			delete(s.Settings, 3)
 			return s
 		}(), nil, restartorder.Ahead{Asks: []int32{3}}, ""},
-		{"no greater batch before the first has proven itself", rackPlan(t), disjointTopics("three"), nil, restartorder.Ahead{}, ""},
+		{"picks no larger batch before the first has succeeded", rackPlan(t), disjointTopics("three"), nil, restartorder.Ahead{}, ""},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

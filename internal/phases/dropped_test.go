@@ -39,21 +39,21 @@ func TestDecide_StopsABrokerThatDiscardsDynamicConfigs(t *testing.T) {
 	}
 	migrating := restartedInStep(t, cluster.Load, "roll-broker-1", false)
 	if d := decideWithLine(migrating, 1, droppedLine, migrating.later()); !stops(d) {
-		t.Errorf("a broker in migration mode deletes records too: %+v", d)
+		t.Errorf("a broker in migration mode was not stopped: %+v", d)
 	}
 	b := restartedInStep(t, cluster.Hybrid, "roll-broker-1", false)
 	if d := decideWithLine(b, 1, droppedLine, b.later()); !stops(d) {
 		t.Errorf("decided %+v", d)
 	}
 	if d := decideWithLine(b, 1, "", b.later()); d.Verb != Wait {
-		t.Errorf("a broker with its settings: %s %s", d.Verb, d.Why)
+		t.Errorf("broker that applied its configs: %s %s", d.Verb, d.Why)
 	}
 	if d := decideWithLine(b, 1, droppedLine, moment); d.Verb != Wait {
-		t.Errorf("a log read before the start: %s %s", d.Verb, d.Why)
+		t.Errorf("server log read before the start: %s %s", d.Verb, d.Why)
 	}
 	b.done("stop-1")
 	if d := decideWithLine(b, 1, droppedLine, b.later()); d.Verb != Block || !strings.Contains(d.Blocked.What, droppedLine) || !strings.Contains(d.Blocked.ToDo, "migrator retry") {
-		t.Errorf("after its stop: %+v", d)
+		t.Errorf("after the broker was stopped: %+v", d)
 	}
 	b.blocked().add(record.KindRetried, record.Body{Retried: &record.Retried{Starts: []string{"start-1"}}}).done("start-1")
 	if d := decideWithLine(b, 1, "", b.later()); d.Verb != Wait {
@@ -62,11 +62,11 @@ func TestDecide_StopsABrokerThatDiscardsDynamicConfigs(t *testing.T) {
 
 	manual := restartedInStep(t, cluster.Hybrid, "roll-broker-1", true)
 	if d := decideWithLine(manual, 1, droppedLine, manual.later()); d.Verb != Block || !strings.Contains(d.Blocked.ToDo, "stop the broker now") {
-		t.Errorf("a broker that a person drives: %+v", d)
+		t.Errorf("manual broker: %+v", d)
 	}
 	controller := restartedInStep(t, cluster.Finalize, "roll-controller-3001", false)
 	if d := decideWithLine(controller, 3001, droppedLine, controller.later()); slices.Contains([]Verb{Act, Block}, d.Verb) {
-		t.Errorf("a controller goes by none of them: %+v", d)
+		t.Errorf("discarded broker configs must not affect a controller: %+v", d)
 	}
 }
 

@@ -36,22 +36,22 @@ func TestBuild_HybridCopiesDynamicConfigsIntoFiles(t *testing.T) {
 	snap := withDynamic(loaded(), "log.retention.ms", "-1", "num.replica.fetchers", "4")
 	b := built(t, cluster.Hybrid, snap)
 	if b.Plan.Digest == plain.Plan.Digest {
-		t.Error("another file has the same digest")
+		t.Error("plans with different files have the same digest")
 	}
 	if file := plannedFile(b, 2); !strings.Contains(file, "log.retention.ms=-1\n") || !strings.Contains(file, "num.replica.fetchers=4\n") {
-		t.Errorf("broker 2 would delete records and drop its dynamic settings:\n%s", file)
+		t.Errorf("broker 2 would delete records and discard its dynamic configs:\n%s", file)
 	}
 	if d := b.Plan.Steps[0].Diffs[0]; !strings.Contains(d.Unified, "+log.retention.ms=-1") || !strings.Contains(d.Unified, "this is the effective dynamic config") {
 		t.Errorf("the change is not explained:\n%s", d.Unified)
 	}
 	if b := built(t, cluster.Load, withDynamic(provisioned(), "log.retention.ms", "-1")); strings.Contains(plannedFile(b, 2), "log.retention.ms") {
-		t.Error("a broker in migration mode reads them itself")
+		t.Error("a dynamic config was copied into the file for migration mode")
 	}
 	memo := &planner.Memo{}
 	for _, want := range []string{"-1", "5"} {
 		b := built(t, cluster.Hybrid, withDynamic(loaded(), "log.retention.ms", want), func(in *planner.Inputs) { in.Memo = memo })
 		if !strings.Contains(plannedFile(b, 1), "log.retention.ms="+want+"\n") {
-			t.Errorf("with an earlier plan in memory the file lacks %s", want)
+			t.Errorf("with a cached earlier plan, the file does not contain %s", want)
 		}
 	}
 }
@@ -66,14 +66,14 @@ func TestBuild_RequiresDynamicConfigs(t *testing.T) {
 	snap := provisioned()
 	snap.Dynamic = known(map[string]map[string]*string{"1": {"ssl.x.password": nil}})
 	if _, err := planner.Build(inputs(cluster.Load, snap)); err == nil || !strings.Contains(err.Error(), "ssl.x.password") || !strings.Contains(err.Error(), "Add it to the broker's properties file") {
-		t.Errorf("a secret that no file has: %v", err)
+		t.Errorf("secret missing from the properties file: %v", err)
 	}
 	if _, err := tryBack(t, migrated(t).s, func() facts.Snapshot {
 		s := loaded()
 		s.Dynamic = unknown[map[string]map[string]*string]("not allowed")
 		return s
 	}(), cluster.Initial); err != nil {
-		t.Errorf("the way back needs none: %v", err)
+		t.Errorf("a revert must not require dynamic configs: %v", err)
 	}
 }
 
@@ -102,21 +102,21 @@ func TestLossy_ReportsOnlyHarmfulConfigLoss(t *testing.T) {
 		key, value string
 		lost       string
 	}{
-		{"an earlier release's, nothing that matters", early, "message.max.bytes", "5", ""},
-		{"an earlier release's, shorter retention", early, "log.retention.ms", "5", ""},
-		{"an earlier release's, endless retention", early, "log.retention.ms", "-1", "records could be deleted"},
-		{"an earlier release's, protection", early, "min.insync.replicas", "2", "fewer replicas"},
-		{"an earlier release's, a set that is dropped", early, "num.replica.fetchers", "4", "discards all other dynamic configs"},
-		{"the same settings", late, "log.retention.ms", "5000000000", ""},
-		{"changed since", late, "log.retention.ms", "6000000000", "records could be deleted"},
-		{"changed since, nothing to lose", late, "log.retention.ms", "4000000000", ""},
+		{"plan from an earlier release, harmless config", early, "message.max.bytes", "5", ""},
+		{"plan from an earlier release, shorter retention", early, "log.retention.ms", "5", ""},
+		{"plan from an earlier release, unlimited retention", early, "log.retention.ms", "-1", "records could be deleted"},
+		{"plan from an earlier release, minimum ISR", early, "min.insync.replicas", "2", "fewer replicas"},
+		{"plan from an earlier release, discarded dynamic configs", early, "num.replica.fetchers", "4", "discards all other dynamic configs"},
+		{"unchanged configs", late, "log.retention.ms", "5000000000", ""},
+		{"retention increased after approval", late, "log.retention.ms", "6000000000", "records could be deleted"},
+		{"retention decreased after approval", late, "log.retention.ms", "4000000000", ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			snap := withDynamic(loaded(), tt.key, tt.value)
 			s := begin(t).at(cluster.Hybrid).approved(tt.plan.Plan).s
 			contents := contentsOf(tt.plan)
 			if got, sure := planner.Rerendered(s, migration(), snap, contents, nil); len(got) > 0 || !sure {
-				t.Errorf("a dynamic setting reads as a change of migrations.yaml: %q", got)
+				t.Errorf("a dynamic config is reported as a change to migrations.yaml: %q", got)
 			}
 			got := planner.Lossy(s, migration(), snap, contents)
 			if (len(got) > 0) != (tt.lost != "") || len(got) > 0 && !strings.Contains(got[0], tt.lost) {
@@ -169,11 +169,11 @@ func TestLossy_ReportsABrokerThatWouldNotStart(t *testing.T) {
 		snap  facts.Snapshot
 		why   string
 	}{
-		{"a login that no file has", cluster.Hybrid, hybrid, withPerBroker(loaded(), login, ""), "as a secret that cannot be copied"},
-		{"a store's password that no file has", cluster.Hybrid, hybrid, withPerBroker(loaded(), storeKey, ""), "as a secret that cannot be copied"},
+		{"JAAS config missing from the file", cluster.Hybrid, hybrid, withPerBroker(loaded(), login, ""), "as a secret that cannot be copied"},
+		{"keystore password missing from the file", cluster.Hybrid, hybrid, withPerBroker(loaded(), storeKey, ""), "as a secret that cannot be copied"},
 		{"in migration mode the broker reads secrets first", cluster.Load, load, withPerBroker(provisioned(), login, ""), ""},
-		{"in migration mode it dies without the controllers' listener", cluster.Load, load, withPerBroker(provisioned(), protocols, "PLAINTEXT:PLAINTEXT"), "fails to start in migration mode"},
-		{"a broker in KRaft mode has started beside it", cluster.Finalize, finalize, withPerBroker(dualWriting(), login, ""), ""},
+		{"migration mode without the controller listener", cluster.Load, load, withPerBroker(provisioned(), protocols, "PLAINTEXT:PLAINTEXT"), "fails to start in migration mode"},
+		{"broker already runs in KRaft mode with the secret", cluster.Finalize, finalize, withPerBroker(dualWriting(), login, ""), ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			got := planner.Lossy(begin(t).at(tt.phase).approved(tt.plan.Plan).s, migration(), tt.snap, contentsOf(tt.plan))
@@ -187,17 +187,17 @@ func TestLossy_ReportsABrokerThatWouldNotStart(t *testing.T) {
 // A plan that is canceled and then offered again with the same files would never finish.
 func TestLossy_AcceptsANewlyBuiltPlan(t *testing.T) {
 	for name, snap := range map[string]facts.Snapshot{
-		"a login in the file too":           withPerBroker(withProperties(loaded(), login+"=x\n"), login, ""),
-		"a store's password in the file":    withPerBroker(withProperties(loaded(), "ssl.keystore.password=x\n"), storeKey, "", "listener.name.clients.ssl.keystore.location", "/new.jks"),
-		"a password of a plain listener":    withPerBroker(loaded(), "listener.name.plaintext.ssl.keystore.password", ""),
-		"the map with the controllers":      withPerBroker(loaded(), protocols, "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"),
-		"a map that makes a listener plain": withPerBroker(withProperties(loaded(), protocols+"=PLAINTEXT:PLAINTEXT,CLIENTS:SSL,CONTROLLER:PLAINTEXT\n"), protocols, "PLAINTEXT:PLAINTEXT,CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT"),
-		"threads, retention, addresses":     withPerBroker(loaded(), "num.io.threads", "64", "log.retention.ms", "-1", "advertised.listeners", "PLAINTEXT://other:9092"),
+		"JAAS config also in the file":                 withPerBroker(withProperties(loaded(), login+"=x\n"), login, ""),
+		"keystore password in the file":                withPerBroker(withProperties(loaded(), "ssl.keystore.password=x\n"), storeKey, "", "listener.name.clients.ssl.keystore.location", "/new.jks"),
+		"password for a plaintext listener":            withPerBroker(loaded(), "listener.name.plaintext.ssl.keystore.password", ""),
+		"protocol map with the controller listener":    withPerBroker(loaded(), protocols, "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT"),
+		"protocol map that makes a listener plaintext": withPerBroker(withProperties(loaded(), protocols+"=PLAINTEXT:PLAINTEXT,CLIENTS:SSL,CONTROLLER:PLAINTEXT\n"), protocols, "PLAINTEXT:PLAINTEXT,CLIENTS:PLAINTEXT,CONTROLLER:PLAINTEXT"),
+		"threads, retention, addresses":                withPerBroker(loaded(), "num.io.threads", "64", "log.retention.ms", "-1", "advertised.listeners", "PLAINTEXT://other:9092"),
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := built(t, cluster.Hybrid, snap)
 			if got := planner.Lossy(begin(t).at(cluster.Hybrid).approved(b.Plan).s, migration(), snap, contentsOf(b)); len(got) > 0 {
-				t.Errorf("void at once: %q", got)
+				t.Errorf("the new plan would be canceled immediately: %q", got)
 			}
 		})
 	}

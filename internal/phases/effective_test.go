@@ -26,7 +26,7 @@ func TestEffectiveConfigs_SkipsAStepOfAnEarlierRelease(t *testing.T) {
 		t.Errorf("%v: %+v", err, s.Run)
 	}
 	if step, _ := s.OpenStep(); ComparesConfigs(step) || EffectiveConfigs(step, facts.Snapshot{}, nil) != nil {
-		t.Error("a plan of an earlier release compares settings")
+		t.Error("a plan from an earlier release compares configs")
 	}
 }
 

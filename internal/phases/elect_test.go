@@ -22,9 +22,9 @@ func TestElection_RepeatsForMissedPartitions(t *testing.T) {
 		tries int
 		want  Verb
 	}{
-		{"right after the first", b.s.Run.LastEffect, 1, Wait},
+		{"right after the first election", b.s.Run.LastEffect, 1, Wait},
 		{"a minute later", later, 1, Act},
-		{"after ten", later, maxLeaderElections, Wait},
+		{"after the maximum number of elections", later, maxLeaderElections, Wait},
 	} {
 		st := b.s.Run.Actions["elect-preferred"]
 		st.Tries = tt.tries

@@ -25,10 +25,10 @@ func TestFutureFiles_MatchThePlans(t *testing.T) {
 		}
 		for _, id := range ids {
 			if len(future[id]) != 2 || future[id][1].Mode != cluster.KRaft {
-				t.Fatalf("node %d: %d files to come", id, len(future[id]))
+				t.Fatalf("node %d: %d planned files", id, len(future[id]))
 			}
 			if _, ok := built.Contents[sum(future[id][0].File)]; !ok {
-				t.Errorf("the plan %s writes another file for node %d than %s", phase, id, future[id][0].File)
+				t.Errorf("plan %s writes a different file for node %d, want %s", phase, id, future[id][0].File)
 			}
 		}
 	}
@@ -41,6 +41,6 @@ func TestFutureFiles_MatchThePlans(t *testing.T) {
 	edit(2, func(f *facts.File) { f.Content, f.Mode = future[2][1].File, cluster.KRaft })
 	left := planner.FutureFiles(migration(), s, nil)
 	if len(left[1]) != 1 || len(left[2]) != 0 || string(left[1][0].File) != string(future[1][1].File) {
-		t.Errorf("in the middle of the rolls %d and %d files are to come", len(left[1]), len(left[2]))
+		t.Errorf("during the rolling restarts, %d and %d planned files remain, want 1 and 0", len(left[1]), len(left[2]))
 	}
 }

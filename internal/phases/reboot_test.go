@@ -37,7 +37,7 @@ func TestControllers_StartAtBootUntilReverted(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := stages(forward.Plan, plan.Enable); !slices.Equal(got, []int{1, 1, 2}) {
-		t.Errorf("enabled in stages %v, want it before the starts, and by a person with the start", got)
+		t.Errorf("enabled in stages %v, want before the start, or with the start for a manual node", got)
 	}
 	in.Snapshot, in.Plan = loaded(), catalog.RevertTo(cluster.Initial)
 	store := built(t, cluster.Load, provisioned()).Contents
@@ -46,6 +46,6 @@ func TestControllers_StartAtBootUntilReverted(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := stages(backward.Plan, plan.Disable); !slices.Equal(got, []int{4, 4, 4}) {
-		t.Errorf("disabled in stages %v, want it once all are stopped", got)
+		t.Errorf("disabled in stages %v, want after all controllers are stopped", got)
 	}
 }

@@ -40,12 +40,12 @@ func TestFirstRelease_PlanContinuesAsApproved(t *testing.T) {
 	}
 	s := begin(t).approved(p).s
 	if got, sure := planner.Rerendered(s, migration(), snap, nil, nil); len(got) != 0 || !sure {
-		t.Errorf("conflicts %q, sure %t, want none for sure", got, sure)
+		t.Errorf("conflicts %q, certain %t, want none and true", got, sure)
 	}
 	other := migration()
 	other.Nodes[len(other.Nodes)-1].Settings = append(other.Nodes[len(other.Nodes)-1].Settings, config.Setting{Key: "num.io.threads", Value: "3"})
 	if got, _ := planner.Rerendered(s, other, snap, nil, nil); len(got) != 1 {
-		t.Errorf("with another setting for one controller: %q, want one conflict", got)
+		t.Errorf("with a changed config for one controller: %q, want one conflict", got)
 	}
 }
 
@@ -71,6 +71,6 @@ func TestFirstRelease_ControllersKeepTheirFiles(t *testing.T) {
 	reverted := back(t, migrated(t).s, snap, cluster.Load)
 	got := string(reverted.Contents[reverted.Plan.Steps[0].Writes(3003)])
 	if want := migrationDisabled + "zookeeper.metadata.migration.enable=true\nzookeeper.connect=zk:2181\n"; got != want {
-		t.Errorf("the flag comes back with\n%s", configgen.Diff("x", []byte(want), []byte(got)))
+		t.Errorf("unexpected file after migration is enabled again:\n%s", configgen.Diff("x", []byte(want), []byte(got)))
 	}
 }

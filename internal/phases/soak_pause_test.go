@@ -17,21 +17,21 @@ func TestSoakClock_ReportsOnlySustainedPauses(t *testing.T) {
 		results gates.Judgement
 		paused  bool
 	}{
-		{"it counts", 0, good(), false},
-		{"it still counts", poll, good(), false},
+		{"soak is running", 0, good(), false},
+		{"soak is still running", poll, good(), false},
 		{"a gate fails", poll, bad(gates.Ensemble, gates.Fail), false},
-		{"it still fails", 2 * poll, bad(gates.Ensemble, gates.Fail), true},
-		{"it passes again", poll, good(), false},
-		{"it counts again", poll, good(), false},
-		{"all that was counted is void", poll, bad(gates.Parity, gates.Fail), true},
-		{"it begins anew", poll, good(), false},
+		{"the gate still fails", 2 * poll, bad(gates.Ensemble, gates.Fail), true},
+		{"the gate passes again", poll, good(), false},
+		{"soak resumes", poll, good(), false},
+		{"soak is reset", poll, bad(gates.Parity, gates.Fail), true},
+		{"soak restarts", poll, good(), false},
 	} {
 		k.seen(tt.after, tt.results)
 		if paused, known := k.clock.Stands(k.b.s, k.now); paused != tt.paused || !known {
-			t.Errorf("%s: stands %v, known %v", tt.name, paused, known)
+			t.Errorf("%s: paused %v, known %v", tt.name, paused, known)
 		}
 	}
 	if _, known := k.clock.Stands(record.New(), k.now); known {
-		t.Error("known although no soak is under way")
+		t.Error("the pause state is known although no soak is running")
 	}
 }

@@ -22,8 +22,8 @@ func TestReport_SkipsGatesOfUnreachableHosts(t *testing.T) {
 		unreachable []int32
 		want        string
 	}{
-		"both are out of reach":                {[]int32{1, 2}, "skipped"},
-		"one is reached, and its file unknown": {[]int32{1}, "unknown"},
+		"both hosts unreachable":                     {[]int32{1, 2}, "skipped"},
+		"one host reachable with an unreadable file": {[]int32{1}, "unknown"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			report := Of(dryrun.Seen{Judgement: results}, config.Migration{})

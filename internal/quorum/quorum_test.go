@@ -46,7 +46,7 @@ func TestAnalyze_WeaknessesAndAdvice(t *testing.T) {
 		}
 		a := Analyze(l)
 		if weak := strings.Join(a.Weak, "\n"); !strings.Contains(weak, want.weak) || want.weak == "" && weak != "" {
-			t.Errorf("%s: weak %q", text, weak)
+			t.Errorf("%s: weaknesses %q", text, weak)
 		}
 		if a.Advice[0].Layout != want.first || !slices.IsSortedFunc(a.Advice, func(x, y Advice) int { return x.Voters - y.Voters }) {
 			t.Errorf("%s: advice %v", text, a.Advice)
@@ -54,7 +54,7 @@ func TestAnalyze_WeaknessesAndAdvice(t *testing.T) {
 	}
 	for _, text := range []string{"", "a=0", "a=1,a=2", "three", "=2", "a=-1", "1-9223372036854775807"} {
 		if l, err := ParseLayout(text); err == nil {
-			t.Errorf("%q is taken for %v", text, l)
+			t.Errorf("invalid layout %q was parsed as %v", text, l)
 		}
 	}
 }
@@ -74,23 +74,23 @@ func TestJudge_Verdicts(t *testing.T) {
 		want     Verdict
 		recovery Outcome
 	}{
-		"all is well":                {"leads answers answers", Observation{Moves: true}, Healthy, ""},
-		"a minority lost":            {"leads answers refused/no-log", Observation{Moves: true}, Degraded, ""},
-		"a leader that stands still": {"leads answers answers", Observation{}, Wedged, ""},
-		"no link between them":       {"answers answers answers", Observation{}, Wedged, ""},
-		"paused":                     {"hung hung answers", Observation{}, Wedged, ""},
-		"paused for long":            {"silent/runs silent/runs answers", Observation{}, Wedged, ""},
-		"full disks":                 {"refused/has-log refused/has-log answers", Observation{}, Stopped, ""},
-		"one burnt, one stopped":     {"refused/no-log refused/has-log answers", Observation{}, Stopped, ""},
-		"machines unseen":            {"refused refused answers", Observation{}, Down, MayLose},
-		"a cut network":              {"silent silent answers", Observation{}, OutOfReach, MayLose},
-		"cut off ourselves":          {"silent silent silent", Observation{}, Unknown, ""},
-		"a broker knows better":      {"refused refused answers", Observation{Witnesses: []int32{7}}, Unknown, ""},
-		"their whole site is gone":   {"silent silent silent", Observation{Stalled: true}, OutOfReach, MayLose},
-		"a wrong login":              {"denied denied denied", Observation{}, Unknown, ""},
-		"two of three":               {"refused/no-log refused/no-log answers", Observation{}, Lost, MayLose},
-		"two of four":                {"refused/no-log refused/no-log answers answers", Observation{}, Lost, Lossless},
-		"two histories":              {"leads leads answers", Observation{Moves: true}, TwoLeaders, ""},
+		"healthy quorum":                   {"leads answers answers", Observation{Moves: true}, Healthy, ""},
+		"a minority lost":                  {"leads answers refused/no-log", Observation{Moves: true}, Degraded, ""},
+		"stalled leader":                   {"leads answers answers", Observation{}, Wedged, ""},
+		"voters cannot reach each other":   {"answers answers answers", Observation{}, Wedged, ""},
+		"paused":                           {"hung hung answers", Observation{}, Wedged, ""},
+		"paused for a long time":           {"silent/runs silent/runs answers", Observation{}, Wedged, ""},
+		"full disks":                       {"refused/has-log refused/has-log answers", Observation{}, Stopped, ""},
+		"one disk lost, one voter stopped": {"refused/no-log refused/has-log answers", Observation{}, Stopped, ""},
+		"hosts not inspected":              {"refused refused answers", Observation{}, Down, MayLose},
+		"network partition":                {"silent silent answers", Observation{}, OutOfReach, MayLose},
+		"migrator is isolated":             {"silent silent silent", Observation{}, Unknown, ""},
+		"a broker still receives metadata": {"refused refused answers", Observation{Witnesses: []int32{7}}, Unknown, ""},
+		"entire controller site lost":      {"silent silent silent", Observation{Stalled: true}, OutOfReach, MayLose},
+		"invalid credentials":              {"denied denied denied", Observation{}, Unknown, ""},
+		"two of three lost":                {"refused/no-log refused/no-log answers", Observation{}, Lost, MayLose},
+		"two of four lost":                 {"refused/no-log refused/no-log answers answers", Observation{}, Lost, Lossless},
+		"two leaders":                      {"leads leads answers", Observation{Moves: true}, TwoLeaders, ""},
 	} {
 		for i, word := range strings.Fields(c.seen) {
 			reach, disk, _ := strings.Cut(word, "/")
@@ -105,7 +105,7 @@ func TestJudge_Verdicts(t *testing.T) {
 			t.Errorf("%s: %s %q, want %s %q", name, h.Verdict, h.Recovery, c.want, c.recovery)
 		}
 		if todo := strings.Join(h.ToDo("x", config.Migration{}), " "); strings.Contains(todo, "`migrator quorum recover x`") != (c.recovery != "") {
-			t.Errorf("%s: it advises: %s", name, todo)
+			t.Errorf("%s: unexpected advice: %s", name, todo)
 		}
 	}
 }
@@ -121,7 +121,7 @@ func TestPulse_HealthyRequiresAdvancingHighWatermark(t *testing.T) {
 		follower := facts.Known(facts.Quorum{}, "", at)
 		s := facts.Snapshot{Begun: at, Quorum: map[int32]facts.Fact[facts.Quorum]{1: facts.Known(leaderResponse(1, c.highWatermark), "", at), 2: follower, 3: follower}}
 		if p = p.See(s, controllers); p.Judge(s, controllers).Verdict != c.want {
-			t.Errorf("look %d: %+v, want %s", i, p.Judge(s, controllers), c.want)
+			t.Errorf("poll %d: %+v, want %s", i, p.Judge(s, controllers), c.want)
 		}
 	}
 }

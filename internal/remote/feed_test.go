@@ -15,9 +15,9 @@ func TestFeed_PassesStandardInput(t *testing.T) {
 	overSSH := sshNode(t, sshtest.Start(t, "127.0.0.2"))
 	overSSH.Redact = redact
 	for name, node := range map[string]Node{
-		"this machine": &Local{Redact: redact},
-		"ssh":          overSSH,
-		"wrapper":      NewWrapper([]string{"env", "--"}, redact),
+		"local":   &Local{Redact: redact},
+		"ssh":     overSSH,
+		"wrapper": NewWrapper([]string{"env", "--"}, redact),
 	} {
 		got, err := Feed(t.Context(), node, []string{"sh", "-c", "cat; echo end; exit 1"}, []byte("a hunter2\nb\n"))
 		if err != nil || got != "a [redacted]\nb\nend\n" {
@@ -30,6 +30,6 @@ func TestFeed_PassesStandardInput(t *testing.T) {
 		cancel()
 	}
 	if _, err := Feed(t.Context(), NewManual(t.TempDir()), []string{"cat"}, nil); !errors.Is(err, ErrByHand) {
-		t.Errorf("a node that a person drives: %v", err)
+		t.Errorf("manual node: %v", err)
 	}
 }

@@ -17,7 +17,7 @@ func TestJava_ListsProcessesWithControlGroups(t *testing.T) {
 	type javaLister interface {
 		Java(context.Context) (Java, error)
 	}
-	nodes := map[string]javaLister{"this machine": NewLocal()}
+	nodes := map[string]javaLister{"local": NewLocal()}
 	for name, node := range shells(t) {
 		nodes[name], _ = watchedNode(t, node)
 	}
@@ -42,7 +42,7 @@ func TestJava_ListsProcessesWithControlGroups(t *testing.T) {
 				return ok
 			})
 			if now.NoneSince(earlier) {
-				t.Error("a process that began is none")
+				t.Error("a new process was not detected")
 			}
 			groups, err := os.ReadFile("/proc/" + p.PID + "/cgroup")
 			if err != nil {
@@ -67,18 +67,18 @@ func TestJava_ComparesSnapshots(t *testing.T) {
 		now  Java
 		none bool
 	}{
-		{"the same", earlier, true},
-		{"one ended", Java{Life: 1, Groups: map[Process][]string{a: nil}}, true},
-		{"one began", Java{Life: 1, Groups: map[Process][]string{a: nil, {PID: "3", Born: "30"}: nil}}, false},
-		{"one took the number of another", Java{Life: 1, Groups: map[Process][]string{{PID: "1", Born: "30"}: nil}}, false},
-		{"another shell looked", Java{Life: 2, Groups: earlier.Groups}, false},
+		{"unchanged", earlier, true},
+		{"process exited", Java{Life: 1, Groups: map[Process][]string{a: nil}}, true},
+		{"process started", Java{Life: 1, Groups: map[Process][]string{a: nil, {PID: "3", Born: "30"}: nil}}, false},
+		{"PID reused", Java{Life: 1, Groups: map[Process][]string{{PID: "1", Born: "30"}: nil}}, false},
+		{"listed by a different shell", Java{Life: 2, Groups: earlier.Groups}, false},
 	} {
 		if got := tt.now.NoneSince(earlier); got != tt.none {
-			t.Errorf("%s: none began %v, want %v", tt.name, got, tt.none)
+			t.Errorf("%s: NoneSince = %v, want %v", tt.name, got, tt.none)
 		}
 	}
 	if got := earlier.Under(func(name string) bool { return name == "kafka.service" }); !slices.Equal(got, []Process{a}) {
-		t.Errorf("in the unit are %v, want %v", got, a)
+		t.Errorf("processes in the unit are %v, want %v", got, a)
 	}
 }
 
@@ -86,7 +86,7 @@ func TestJava_ComparesSnapshots(t *testing.T) {
 func TestJava_FailsWhenProcessesAreHidden(t *testing.T) {
 	hide := []string{"unshare", "-m", "sh", "-c", `mount -t tmpfs none /proc/1 && exec "$@"`, "sh"}
 	if out, err := exec.Command(hide[0], append(slices.Clone(hide[1:]), "true")...).CombinedOutput(); err != nil {
-		t.Skipf("needs a user who may mount: %s", out)
+		t.Skipf("requires permission to mount: %s", out)
 	}
 	for name, node := range shells(t) {
 		w, _ := watchedNode(t, NewWrapper(append(slices.Clone(hide), node.prefix...), nil))

@@ -24,7 +24,7 @@ func newIdleHost(t *testing.T) *idleHost {
 	t.Helper()
 	r := &idleHost{server: sshtest.Start(t, "127.0.0.2", "LogLevel VERBOSE")}
 	if os.Geteuid() != 0 {
-		t.Skip("needs root, who may always use sudo")
+		t.Skip("requires root to use sudo without a password")
 	}
 	r.node, _ = watchedNode(t, sshNode(t, r.server, "sudo", "-n"))
 	dir := t.TempDir()
@@ -58,7 +58,7 @@ func (r *idleHost) poll(t *testing.T, file, lines string) {
 		t.Errorf("%q, %v; want %q", data, err, file)
 	}
 	if data, err := r.node.ReadFile(t.Context(), r.file+".none"); err == nil {
-		t.Errorf("%q of a missing file", data)
+		t.Errorf("read %q from a missing file", data)
 	}
 	got, err := r.node.Tail(t.Context(), r.log, r.next)
 	if err != nil || string(got.Data) != lines {
@@ -92,7 +92,7 @@ func TestWatched_IdlePollStartsNoProcessOrSession(t *testing.T) {
 	r := newIdleHost(t)
 	sessions := r.sessions()
 	if sessions == 0 {
-		t.Fatal("the host's log names no session, so the test proves nothing")
+		t.Fatal("the SSH server logged no session, so sessions cannot be counted")
 	}
 	for i := range 20 {
 		line := "[" + strconv.Itoa(i) + "] INFO a line now and then\n"
@@ -106,17 +106,17 @@ func TestWatched_IdlePollStartsNoProcessOrSession(t *testing.T) {
 		_ = f.Close()
 		r.poll(t, "a=1\n", line)
 		if !r.node.Lives(t.Context(), r.process) {
-			t.Error("the process is gone")
+			t.Error("the process is not reported as running")
 		}
 		if j, err := r.node.Java(t.Context()); err != nil || j.Groups[r.process] == nil {
-			t.Errorf("%+v does not show among %+v: %v", r.process, j, err)
+			t.Errorf("%+v is not listed in %+v: %v", r.process, j, err)
 		}
 	}
 	if n := r.sessions() - sessions; n != 0 {
 		t.Errorf("%d new sessions in 20 polls", n)
 	}
 	if n := r.childPageFaults(t) - r.initialFaults; n != 0 {
-		t.Errorf("the watcher began processes in 20 polls: %d page faults", n)
+		t.Errorf("the watcher started processes during 20 polls: %d page faults", n)
 	}
 }
 
@@ -133,7 +133,7 @@ func TestWatched_SurvivesLostOrHungConnection(t *testing.T) {
 	r.server.Pause()
 	put(t, r.file, "a=3\n", 0o640)
 	if r.node.Lives(t.Context(), r.process) {
-		t.Error("a host that hangs says that a process lives")
+		t.Error("a process on a hung host is reported as running")
 	}
 	r.server.Resume()
 	r.poll(t, "a=3\n", "")

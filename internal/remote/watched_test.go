@@ -96,14 +96,14 @@ func testWatchedFile(t *testing.T, w *Watched, c *countingNode) {
 		}
 		n := readFiveTimes()
 		if n < directReads {
-			t.Errorf("%s: looked at %d times, want %d", name, n, directReads)
+			t.Errorf("%s: %d direct reads, want %d", name, n, directReads)
 		}
 		// On a busy host, the watcher may time out, which causes additional direct reads.
 		for tries := 0; n > directReads && tries < 20; tries++ {
 			n = readFiveTimes()
 		}
 		if n > directReads {
-			t.Errorf("%s: still looked at %d times, want %d", name, n, directReads)
+			t.Errorf("%s: %d direct reads after retries, want %d", name, n, directReads)
 		}
 	}
 	assertRead("no file", "", 1)
@@ -124,9 +124,9 @@ func testWatchedFile(t *testing.T, w *Watched, c *countingNode) {
 	if err := os.Rename(path+".new", path); err != nil {
 		t.Fatal(err)
 	}
-	assertRead("replaced by rename, with an end of its last line", text+"\n", 1)
+	assertRead("replaced by rename, with a trailing newline", text+"\n", 1)
 	put(t, path, strings.Repeat("x=1\n", 20_000), 0o640)
-	assertRead("too large to be remembered", strings.Repeat("x=1\n", 20_000), 5)
+	assertRead("too large to cache", strings.Repeat("x=1\n", 20_000), 5)
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
@@ -167,7 +167,7 @@ func testWatchedLog(t *testing.T, w *Watched, c *countingNode) {
 			t.Errorf("%s: %q, want %q", name, got, want)
 		}
 		if n := c.n.Load(); n > directReads {
-			t.Errorf("%s: looked at %d times, want at most %d", name, n, directReads)
+			t.Errorf("%s: %d direct reads, want at most %d", name, n, directReads)
 		}
 		return all
 	}
@@ -199,15 +199,15 @@ func testWatchedLog(t *testing.T, w *Watched, c *countingNode) {
 	add(path, "[9] c\n")
 	assertTail("after the rename", "[9] c\n", 0)
 	put(t, path, "[10] cut\n[11] and written to, until it is longer than before\n", 0o640)
-	if r := assertTail("cut in place", "[10] cut\n[11] and written to, until it is longer than before\n", 2); !r.Truncated {
-		t.Errorf("cut in place: %+v", r)
+	if r := assertTail("truncated in place", "[10] cut\n[11] and written to, until it is longer than before\n", 2); !r.Truncated {
+		t.Errorf("truncated in place: %+v", r)
 	}
 	many := strings.Repeat("[12] many lines come at once\n", 700)
 	add(path, many)
 	assertTail("many lines", many, 1)
 	mid := next
 	if r, err := w.Node.Tail(t.Context(), path, mid); err != nil || len(r.Data) > 0 || r.Truncated || r.Lost {
-		t.Errorf("the cursor is none for others: %+v, %v", r, err)
+		t.Errorf("the cursor is not valid for a direct read: %+v, %v", r, err)
 	}
 }
 
@@ -216,7 +216,7 @@ func TestFind_MatchesPropertiesFile(t *testing.T) {
 		Find(context.Context, string) (Process, error)
 		Lives(context.Context, Process) bool
 	}
-	nodes := map[string]finder{"this machine": NewLocal()}
+	nodes := map[string]finder{"local": NewLocal()}
 	for name, node := range shells(t) {
 		nodes[name], _ = watchedNode(t, node)
 	}
@@ -224,7 +224,7 @@ func TestFind_MatchesPropertiesFile(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			properties := filepath.Join(t.TempDir(), "server.properties")
 			if p, err := w.Find(t.Context(), properties); err == nil {
-				t.Fatalf("found %+v where nothing runs", p)
+				t.Fatalf("found %+v before the process was started", p)
 			}
 			cmd := sshtest.Kafka(t, properties)
 			var p Process
@@ -234,10 +234,10 @@ func TestFind_MatchesPropertiesFile(t *testing.T) {
 				return err == nil
 			})
 			if p.PID != fmt.Sprint(cmd.Process.Pid) || !w.Lives(t.Context(), p) {
-				t.Errorf("%+v of process %d does not live", p, cmd.Process.Pid)
+				t.Errorf("found %+v, want running process %d", p, cmd.Process.Pid)
 			}
 			if w.Lives(t.Context(), Process{PID: p.PID, Born: "1"}) {
-				t.Error("a later process with the same number passes for it")
+				t.Error("a process with the same PID and a different start time was matched")
 			}
 			_ = cmd.Process.Kill()
 			eventually(t, func() bool { return !w.Lives(t.Context(), p) }) // a zombie counts as exited
@@ -269,11 +269,11 @@ func TestWatched_FallsBackWhenShellFails(t *testing.T) {
 			if data, err := w.ReadFile(t.Context(), path); err != nil || string(data) != "a=2\n" {
 				t.Errorf("%q, %v", data, err)
 			}
-			t.Logf("it took %s", time.Since(begun))
+			t.Logf("the read took %s", time.Since(begun))
 			_ = syscall.Kill(pid, syscall.SIGCONT)
 			c.n.Store(0)
 			if _, err := w.ReadFile(t.Context(), path); err != nil || c.n.Load() != 1 {
-				t.Errorf("%d looks, %v; want one without a watcher", c.n.Load(), err)
+				t.Errorf("%d direct reads, %v; want one without a watcher", c.n.Load(), err)
 			}
 			eventually(t, func() bool { return syscall.Kill(pid, 0) != nil }) // the shell exits when its input is closed
 		})

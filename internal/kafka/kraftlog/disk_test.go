@@ -49,16 +49,16 @@ func TestScan_FindsLogEnd(t *testing.T) {
 		dropped int
 		fault   string
 	}{
-		"empty":                   {files: fakeDir{first: nil}},
-		"an empty last segment":   {files: fakeDir{first: firstThreeRecords(), SegmentName(3): nil}, want: Position{1, 3}},
-		"zeros, then a segment":   {files: fakeDir{first: append(firstThreeRecords(), make([]byte, 99)...), SegmentName(3): leaderChangeBatch(3, 2)}, want: Position{1, 3}, dropped: 1},
-		"larger than one read":    {files: fakeDir{first: slices.Concat(firstThreeRecords(), batchOf(3, 1, large), batchOf(4, 1, large))}, want: Position{1, 5}},
-		"a snapshot beyond it":    {files: fakeDir{first: firstThreeRecords(), snapshotName(Position{2, 9}): snapshot}, want: Position{2, 9}, dropped: 1},
-		"its beginning deleted":   {files: fakeDir{SegmentName(9): leaderChangeBatch(9, 3), snapshotName(Position{2, 9}): snapshot}, want: Position{3, 10}},
-		"unfinished and deleted":  {files: fakeDir{first: firstThreeRecords(), snapshotName(Position{2, 9}) + ".part": nil, SegmentName(7) + ".deleted": nil}, want: Position{1, 3}},
-		"a gap":                   {files: fakeDir{SegmentName(9): leaderChangeBatch(9, 3)}, fault: "gap"},
-		"an epoch out of nothing": {files: fakeDir{first: append(firstThreeRecords(), batchOf(3, 77, topic("c", 3))...)}, fault: "cannot follow"},
-		"half a snapshot":         {files: fakeDir{snapshotName(Position{2, 9}): snapshot[:80]}, fault: ".checkpoint"},
+		"empty":                             {files: fakeDir{first: nil}},
+		"an empty last segment":             {files: fakeDir{first: firstThreeRecords(), SegmentName(3): nil}, want: Position{1, 3}},
+		"zeros, then a segment":             {files: fakeDir{first: append(firstThreeRecords(), make([]byte, 99)...), SegmentName(3): leaderChangeBatch(3, 2)}, want: Position{1, 3}, dropped: 1},
+		"larger than one read":              {files: fakeDir{first: slices.Concat(firstThreeRecords(), batchOf(3, 1, large), batchOf(4, 1, large))}, want: Position{1, 5}},
+		"snapshot beyond the log end":       {files: fakeDir{first: firstThreeRecords(), snapshotName(Position{2, 9}): snapshot}, want: Position{2, 9}, dropped: 1},
+		"log start deleted":                 {files: fakeDir{SegmentName(9): leaderChangeBatch(9, 3), snapshotName(Position{2, 9}): snapshot}, want: Position{3, 10}},
+		"partial and deleted files":         {files: fakeDir{first: firstThreeRecords(), snapshotName(Position{2, 9}) + ".part": nil, SegmentName(7) + ".deleted": nil}, want: Position{1, 3}},
+		"a gap":                             {files: fakeDir{SegmentName(9): leaderChangeBatch(9, 3)}, fault: "gap"},
+		"new epoch without a leader change": {files: fakeDir{first: append(firstThreeRecords(), batchOf(3, 77, topic("c", 3))...)}, fault: "cannot follow"},
+		"truncated snapshot":                {files: fakeDir{snapshotName(Position{2, 9}): snapshot[:80]}, fault: ".checkpoint"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, err := c.files.scan()
@@ -93,7 +93,7 @@ func TestSoleVoterBatch_MatchesKafkaEncoding(t *testing.T) {
 		sizes = append(sizes, len(set.Voters))
 	}
 	if !slices.Equal(sizes, []int{4, 3, 2, 1}) || s.Voters()[0].ID != 2 {
-		t.Errorf("sets of %v down to %v, want one voter less in each", sizes, s.Voters())
+		t.Errorf("voter set sizes %v ending in %v, want one voter fewer in each set", sizes, s.Voters())
 	}
 }
 
@@ -117,10 +117,10 @@ func TestStored_ComparesDivergedLogs(t *testing.T) {
 		}
 	}
 	if _, exact, _ := old.Beyond(trimmed); exact {
-		t.Error("a list across a snapshot passes for exact")
+		t.Error("a list of changes across a snapshot is reported as exact")
 	}
 	if history.Contains(old.Position) || !history.Contains(Position{1, 3}) {
-		t.Error("a longer log of another history passes for one that holds everything")
+		t.Error("Contains must be true for the shared prefix and false for a diverged position")
 	}
 }
 
@@ -133,10 +133,10 @@ func FuzzScan(f *testing.F) {
 		}
 		part := fakeDir{SegmentName(0): segment[:min(int(cut), len(segment))]}.mustScan(t)
 		if relation, _ := part.CompareLogs(full); relation != Equal && relation != Behind {
-			t.Errorf("a part of a log is %s", relation)
+			t.Errorf("a truncated log is %s relative to the full log", relation)
 		}
 		if last, ok := LastMark(segment); full.Cut == nil && full.End > 0 && (!ok || last.Position != full.Position) {
-			t.Errorf("its last batch ends at %s, the log at %s", last.Position, full.Position)
+			t.Errorf("the last batch ends at %s, but the log ends at %s", last.Position, full.Position)
 		}
 		_, _, _ = full.Beyond(part) // must not panic
 	})

@@ -54,19 +54,19 @@ func TestSettingsInForce_ReportsUnexpectedChanges(t *testing.T) {
 		evidence string
 	}{
 		{"nothing changed", restartedWithConfigs(forever, forever), Pass, "with the same configs as before"},
-		{"a dynamic setting is lost", withDynamicDefault(restartedWithConfigs(forever, byFile), "log.retention.ms", "-1"), Fail,
+		{"dynamic config is lost", withDynamicDefault(restartedWithConfigs(forever, byFile), "log.retention.ms", "-1"), Fail,
 			`log.retention.ms was "-1" and is "604800000" on broker 1, although /config/brokers/<default> specifies a different value`},
-		{"it is lost although the plan wrote it into the file", withDynamicDefault(restartedWithConfigs(forever, byFile, "log.retention.ms"), "log.retention.ms", "-1"), Fail, "on broker 1"},
-		{"the file's line counts now instead of the dynamic setting", withDynamicDefault(restartedWithConfigs(forever, brokerConfigs(retention("-1", "static"))), "log.retention.ms", "-1"), Pass, ""},
-		{"a person deleted the dynamic setting meanwhile", restartedWithConfigs(forever, byFile), Pass, "dynamic configs that were changed in the meantime: log.retention.ms"},
-		{"a person set one meanwhile", withDynamicDefault(restartedWithConfigs(byFile, forever), "log.retention.ms", "-1"), Pass, "changed in the meantime"},
-		{"the same time in another unit", restartedWithConfigs(brokerConfigs(retention("604800000", "static")), byFile), Pass, "with the same configs as before"},
-		{"the plan's file changes it", restartedWithConfigs(brokerConfigs(), brokerConfigs(staticConfig("process.roles", "broker")), "process.roles"), Pass, "with the same configs as before"},
-		{"a setting of the file is lost", restartedWithConfigs(brokerConfigs(staticConfig("min.insync.replicas", "2")), brokerConfigs(staticConfig("min.insync.replicas", "1"))), Fail, `min.insync.replicas was "2" and is "1"`},
-		{"a setting that nobody had", restartedWithConfigs(brokerConfigs(), brokerConfigs(staticConfig("unclean.leader.election.enable", "true"))), Fail, `unclean.leader.election.enable was "false" and is "true"`},
-		{"another spelling", restartedWithConfigs(brokerConfigs(), brokerConfigs(staticConfig("log.dirs", "/d1, /d2"))), Pass, ""},
-		{"nothing was told before", restartedWithConfigs(nil, forever), Pass, "were not recorded before its restart"},
-		{"it tells nothing now", restartedWithConfigs(forever, nil), Unknown, "broker 1 returned no configs"},
+		{"dynamic config is lost although the plan wrote it to the file", withDynamicDefault(restartedWithConfigs(forever, byFile, "log.retention.ms"), "log.retention.ms", "-1"), Fail, "on broker 1"},
+		{"static config replaces the dynamic config", withDynamicDefault(restartedWithConfigs(forever, brokerConfigs(retention("-1", "static"))), "log.retention.ms", "-1"), Pass, ""},
+		{"operator deleted the dynamic config during the restart", restartedWithConfigs(forever, byFile), Pass, "dynamic configs that were changed in the meantime: log.retention.ms"},
+		{"operator set a dynamic config during the restart", withDynamicDefault(restartedWithConfigs(byFile, forever), "log.retention.ms", "-1"), Pass, "changed in the meantime"},
+		{"same duration in another unit", restartedWithConfigs(brokerConfigs(retention("604800000", "static")), byFile), Pass, "with the same configs as before"},
+		{"planned change", restartedWithConfigs(brokerConfigs(), brokerConfigs(staticConfig("process.roles", "broker")), "process.roles"), Pass, "with the same configs as before"},
+		{"static config is lost", restartedWithConfigs(brokerConfigs(staticConfig("min.insync.replicas", "2")), brokerConfigs(staticConfig("min.insync.replicas", "1"))), Fail, `min.insync.replicas was "2" and is "1"`},
+		{"unexpected new config", restartedWithConfigs(brokerConfigs(), brokerConfigs(staticConfig("unclean.leader.election.enable", "true"))), Fail, `unclean.leader.election.enable was "false" and is "true"`},
+		{"different whitespace", restartedWithConfigs(brokerConfigs(), brokerConfigs(staticConfig("log.dirs", "/d1, /d2"))), Pass, ""},
+		{"no configs recorded before the restart", restartedWithConfigs(nil, forever), Pass, "were not recorded before its restart"},
+		{"no configs returned after the restart", restartedWithConfigs(forever, nil), Unknown, "broker 1 returned no configs"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			got := judged(t, SettingsInForce, tt.view)
@@ -82,12 +82,12 @@ func TestSettingsInForce_UnreadableConfigsAreUnknown(t *testing.T) {
 	v := restartedWithConfigs(before, before)
 	v.Snapshot.Settings[1] = unknown[[]facts.Setting]()
 	if got := judged(t, SettingsInForce, v); got.Result != Unknown || !strings.Contains(got.Evidence, "connection refused") {
-		t.Errorf("without the broker's answer: %s: %s", got.Result, got.Evidence)
+		t.Errorf("broker unreachable: %s: %s", got.Result, got.Evidence)
 	}
 	v = restartedWithConfigs(before, after)
 	v.Snapshot.Dynamic = unknown[map[string]map[string]*string]()
 	if got := judged(t, SettingsInForce, v); got.Result != Unknown || !strings.Contains(got.Evidence, `log.retention.ms was "-1"`) {
-		t.Errorf("not knowing whether somebody changed it: %s: %s", got.Result, got.Evidence)
+		t.Errorf("dynamic configs unknown: %s: %s", got.Result, got.Evidence)
 	}
 }
 
@@ -114,12 +114,12 @@ func TestSettingsKnown_RequiresConfigsBeforeARestart(t *testing.T) {
 		want     Result
 		evidence string
 	}{
-		{"it tells", func(*facts.Snapshot) {}, Pass, "with known configs"},
-		{"it refuses", func(s *facts.Snapshot) { s.Settings[1] = unknown[[]facts.Setting]() }, Fail, "does not return its configs: connection refused"},
-		{"it refuses its log directories", func(s *facts.Snapshot) { s.LogDirs[1] = unknown[[]string]() }, Fail, "does not return its log directories"},
-		{"its registration is unknown", func(s *facts.Snapshot) { s.Registered = unknown[[]facts.Registration]() }, Unknown, "/brokers/ids"},
-		{"it was not asked yet", func(s *facts.Snapshot) { delete(s.Settings, 1) }, Unknown, "not polled yet"},
-		{"it is down already", func(s *facts.Snapshot) {
+		{"broker returns its configs", func(*facts.Snapshot) {}, Pass, "with known configs"},
+		{"config request fails", func(s *facts.Snapshot) { s.Settings[1] = unknown[[]facts.Setting]() }, Fail, "does not return its configs: connection refused"},
+		{"log directory request fails", func(s *facts.Snapshot) { s.LogDirs[1] = unknown[[]string]() }, Fail, "does not return its log directories"},
+		{"registration is unknown", func(s *facts.Snapshot) { s.Registered = unknown[[]facts.Registration]() }, Unknown, "/brokers/ids"},
+		{"broker not polled yet", func(s *facts.Snapshot) { delete(s.Settings, 1) }, Unknown, "not polled yet"},
+		{"broker is already down", func(s *facts.Snapshot) {
 			delete(s.Settings, 1)
 			s.API[1], s.Running[1] = unknown[facts.API](), known(false, moment)
 		}, Pass, "is unreachable, so its configs cannot be compared"},
@@ -155,11 +155,11 @@ func TestEffectiveConfig_IsCompactAndOmitsSecrets(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(record, &decoded); diff != "" {
-		t.Errorf("after the journal (-before +after):\n%s", diff)
+		t.Errorf("JSON round trip (-before +after):\n%s", diff)
 	}
 	for id, list := range all {
 		if found := decoded.diff(id, list); len(found) > 0 {
-			t.Fatalf("broker %d against itself: %v", id, found)
+			t.Fatalf("broker %d differs from its own recorded configs: %v", id, found)
 		}
 	}
 }

@@ -50,15 +50,15 @@ func withTopicConfig(topic, key, value string) func(*View) {
 
 func TestNoControllerFault_FailsWhileFaultsRecur(t *testing.T) {
 	run(t, []row{
-		{name: "just now", from: faultLoggedAgo(0, renounceLine, 3002), gate: NoControllerFault, want: Fail, says: `controller 3002 logged "Encountered quorum controller fault`, doing: "restart any node"},
-		{name: "the setting that the line quotes is named with its command", from: faultLoggedAgo(0, renounceLine, 3002), edit: withTopicConfig("orders", "min.insync.replicas", "many"), gate: NoControllerFault, want: Fail,
+		{name: "recent fault", from: faultLoggedAgo(0, renounceLine, 3002), gate: NoControllerFault, want: Fail, says: `controller 3002 logged "Encountered quorum controller fault`, doing: "restart any node"},
+		{name: "remedy names the invalid config and the command", from: faultLoggedAgo(0, renounceLine, 3002), edit: withTopicConfig("orders", "min.insync.replicas", "many"), gate: NoControllerFault, want: Fail,
 			doing: `min.insync.replicas="many": kafka-configs.sh --bootstrap-server HOST:PORT --entity-type topics --entity-name orders --alter --delete-config min.insync.replicas`},
 		{name: "another fault", from: faultLoggedAgo(0, "Encountered fatal fault: Unable to apply TopicRecord", 3001), gate: NoControllerFault, want: Fail, says: "Unable to apply TopicRecord", doing: "Read that controller's server log"},
-		{name: "a minute ago, and a controller leads", before: faultLoggedAgo(61*time.Second, renounceLine, 3002), from: rolling, edit: withLoggedFaults(3002), gate: NoControllerFault, want: Pass, says: "no fault has been logged since 11:58:59 UTC; controller 3002 previously logged"},
-		{name: "a minute ago, and nobody leads", before: faultLoggedAgo(61*time.Second, renounceLine, 3002), from: rolling, edit: both(withLoggedFaults(3002), leaderless), gate: NoControllerFault, want: Fail, says: "the last at 11:58:59 UTC"},
-		{name: "one more since", before: faultLoggedAgo(61*time.Second, renounceLine, 3002), from: rolling, edit: withLoggedFaults(3002, 3003), gate: NoControllerFault, want: Fail, says: "controller 3003 logged"},
-		{name: "a new mark in the log begins anew", before: faultLoggedAgo(time.Second, renounceLine, 3002), from: rolling, gate: NoControllerFault, want: Pass, says: "no controller has logged a fault"},
-		{name: "logs that nobody can read know of none", from: rolling, gate: NoControllerFault, want: Pass, edit: func(v *View) {
+		{name: "old fault with an active controller", before: faultLoggedAgo(61*time.Second, renounceLine, 3002), from: rolling, edit: withLoggedFaults(3002), gate: NoControllerFault, want: Pass, says: "no fault has been logged since 11:58:59 UTC; controller 3002 previously logged"},
+		{name: "old fault without an active controller", before: faultLoggedAgo(61*time.Second, renounceLine, 3002), from: rolling, edit: both(withLoggedFaults(3002), leaderless), gate: NoControllerFault, want: Fail, says: "the last at 11:58:59 UTC"},
+		{name: "new fault after an old one", before: faultLoggedAgo(61*time.Second, renounceLine, 3002), from: rolling, edit: withLoggedFaults(3002, 3003), gate: NoControllerFault, want: Fail, says: "controller 3003 logged"},
+		{name: "new server log cursor resets the faults", before: faultLoggedAgo(time.Second, renounceLine, 3002), from: rolling, gate: NoControllerFault, want: Pass, says: "no controller has logged a fault"},
+		{name: "unreadable server logs report no fault", from: rolling, gate: NoControllerFault, want: Pass, edit: func(v *View) {
 			for _, id := range controllerIDs() {
 				v.Snapshot.Lines[id] = unknown[facts.Lines]()
 			}
@@ -73,7 +73,7 @@ func TestNoControllerFault_SuppressesDependentGates(t *testing.T) {
 	set := Set{Key: "done", Gates: []string{Running, Restarted, CaughtUp, ISRAsBefore, Elections, BatchFile, NoControllerFault}}
 	out, _ := Judge(Memory{}, v, []Set{set})
 	if first := out.Verdicts[0]; first.Gate != NoControllerFault || first.Result != Fail {
-		t.Errorf("first comes %s %s", first.Gate, first.Result)
+		t.Errorf("the first verdict is %s %s", first.Gate, first.Result)
 	}
 	for _, j := range out.Verdicts[1:] {
 		if waits := j.WaitsFor == NoControllerFault; waits != slices.Contains([]string{Restarted, CaughtUp, ISRAsBefore, Elections}, j.Gate) {

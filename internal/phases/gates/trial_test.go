@@ -25,15 +25,15 @@ func trialView() View {
 // A batch may go first exactly when the gates of its own step would pass.
 func TestTrial_AgreesWithTheStepGates(t *testing.T) {
 	edits := map[string]func(*View){
-		"nothing is wrong":          func(*View) {},
-		"a replica is behind":       isr(1, 2),
-		"it is behind on all":       isr(0, 1, 2),
-		"a broker does not run":     func(v *View) { v.Snapshot.Running[2] = known(false, moment) },
-		"partitions are unknown":    func(v *View) { v.Snapshot.Metadata, v.Snapshot.Log = unknown[facts.Metadata](), unknown[facts.Log]() },
-		"a reassignment runs":       reassigning([]int32{1, 2, 3}, nil, []int32{3}, 1, 2, 3),
-		"a file was edited":         func(v *View) { setAt(v.Snapshot.Files, 3, func(f *facts.File) { f.SHA256 = "edited" }) },
-		"settings were not asked":   func(v *View) { delete(v.Snapshot.Settings, 1) },
-		"a node is in no inventory": func(v *View) { v.Settings.Inventory.Brokers = v.Settings.Inventory.Brokers[:2] },
+		"healthy cluster":                              func(*View) {},
+		"replica out of the ISR":                       isr(1, 2),
+		"partition on all brokers is under-replicated": isr(0, 1, 2),
+		"broker is not running":                        func(v *View) { v.Snapshot.Running[2] = known(false, moment) },
+		"partitions are unknown":                       func(v *View) { v.Snapshot.Metadata, v.Snapshot.Log = unknown[facts.Metadata](), unknown[facts.Log]() },
+		"reassignment in progress":                     reassigning([]int32{1, 2, 3}, nil, []int32{3}, 1, 2, 3),
+		"a file was edited":                            func(v *View) { setAt(v.Snapshot.Files, 3, func(f *facts.File) { f.SHA256 = "edited" }) },
+		"configs not polled":                           func(v *View) { delete(v.Snapshot.Settings, 1) },
+		"node missing from the inventory":              func(v *View) { v.Settings.Inventory.Brokers = v.Settings.Inventory.Brokers[:2] },
 	}
 	passes := 0
 	for name, edit := range edits {
@@ -47,12 +47,12 @@ func TestTrial_AgreesWithTheStepGates(t *testing.T) {
 			v.Step = &step
 			j, _ := Judge(Memory{}, v, []Set{{Key: "before", Gates: beforeBatch, Need: 1}})
 			if passed := j.Set("before").Passed(); passed != (unmet == "") {
-				t.Errorf("%s: batch %v misses %q, its step passes: %t", name, batch, unmet, passed)
+				t.Errorf("%s: batch %v has unmet gate %q, but step passed = %t", name, batch, unmet, passed)
 			} else if passed {
 				passes++
 			}
 			if verdict, _ := j.Verdict(unmet); unmet != "" && verdict.Result == Pass {
-				t.Errorf("%s: batch %v misses %s, which passes", name, batch, unmet)
+				t.Errorf("%s: batch %v has unmet gate %s, but that gate passes", name, batch, unmet)
 			}
 		}
 	}
@@ -66,10 +66,10 @@ func TestTrial_IgnoresISROverrides(t *testing.T) {
 	both(isr(1, 2), accept(ISRFull, "orders-1"), accept(ISRWithout, "orders-1"))(&v)
 	v.Step.Batch = []int32{3}
 	if j, _ := Judge(Memory{}, v, []Set{{Key: "before", Gates: beforeBatch, Need: 1}}); !j.Set("before").Passed() {
-		t.Fatalf("its own step does not pass: %+v", j.Verdicts[0])
+		t.Fatalf("the step's gates do not pass: %+v", j.Verdicts[0])
 	}
 	if unmet := Try(v).FirstUnmet(*v.Step, beforeBatch); unmet != ISRFull {
-		t.Errorf("misses %q, want %s", unmet, ISRFull)
+		t.Errorf("first unmet gate is %q, want %s", unmet, ISRFull)
 	}
 }
 
@@ -105,7 +105,7 @@ func BenchmarkTrial_ThousandBatches(b *testing.B) {
 		for id := range int32(brokers) {
 			step.Batch = []int32{id}
 			if unmet := trial.FirstUnmet(step, []string{NoOtherDown, ISRWithout, ISRFull, NoReassign, BatchFile}); unmet != ISRFull {
-				b.Fatalf("batch %d misses %q", id, unmet)
+				b.Fatalf("batch %d has unmet gate %q", id, unmet)
 			}
 		}
 	}

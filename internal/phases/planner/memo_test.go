@@ -21,11 +21,11 @@ func TestRender_ControllerDefaultsToConfiguredLogDirs(t *testing.T) {
 		start     []string
 		want      string
 	}{
-		"nothing says them":     {nil, "", []string{"systemctl", "start", "kafka"}, "log.dirs=/a,/b"},
-		"settings say them":     {[]config.Setting{{Key: "log.dirs", Value: "/b"}}, "", nil, "log.dirs=/b"},
-		"a prepared file":       {nil, "log.dirs=/c\n", nil, "log.dirs=/c"},
-		"one under an old name": {nil, "log.dir=/d\n", nil, "log.dir=/d"},
-		"a container":           {nil, "", []string{"docker", "start", "kafka"}, ""},
+		"no override":                 {nil, "", []string{"systemctl", "start", "kafka"}, "log.dirs=/a,/b"},
+		"override in settings":        {[]config.Setting{{Key: "log.dirs", Value: "/b"}}, "", nil, "log.dirs=/b"},
+		"existing file with log.dirs": {nil, "log.dirs=/c\n", nil, "log.dirs=/c"},
+		"existing file with log.dir":  {nil, "log.dir=/d\n", nil, "log.dir=/d"},
+		"a container":                 {nil, "", []string{"docker", "start", "kafka"}, ""},
 	} {
 		n := config.Node{Node: settings.Quorum.Voters[0], LogDirs: []string{"/a", "/b"}, Settings: c.overrides, Commands: config.Commands{Start: c.start}}
 		got, err := (*Memo)(nil).render(rendering{mode: cluster.KRaftMigrating}, n, []byte(c.current), settings)

@@ -9,8 +9,8 @@ import (
 func TestReadBack_ParsesCurrentAndEarlierFormats(t *testing.T) {
 	want := Records{Acked: 900, ReadBack: 899, Lost: 1}
 	for name, entry := range map[string]string{
-		"of now":                `{"ok":true,"detail":"checked","records":{"acknowledged":900,"read_back":899,"lost":1}}`,
-		"of an earlier release": `{"ok":true,"detail":"900 acknowledged, 899 read back, 1 lost; 4 more were acknowledged but can no longer be verified"}`,
+		"current format": `{"ok":true,"detail":"checked","records":{"acknowledged":900,"read_back":899,"lost":1}}`,
+		"earlier format": `{"ok":true,"detail":"900 acknowledged, 899 read back, 1 lost; 4 more were acknowledged but can no longer be verified"}`,
 	} {
 		var o Outcome
 		if err := json.Unmarshal([]byte(entry), &o); err != nil {
@@ -21,6 +21,6 @@ func TestReadBack_ParsesCurrentAndEarlierFormats(t *testing.T) {
 		}
 	}
 	if got := (Outcome{OK: true, Detail: "the canary is not running"}).ReadBack(); got != nil {
-		t.Errorf("without a client: %v", got)
+		t.Errorf("without a canary: %v", got)
 	}
 }

@@ -40,7 +40,7 @@ func TestYAML_MatchesGoldenFiles(t *testing.T) {
 				generated[name] = unit
 			}
 			if _, err := config.Parse(file, []byte(filled(text))); err != nil {
-				t.Errorf("it does not validate: %v", err)
+				t.Errorf("the generated config is invalid: %v", err)
 			}
 			if *update {
 				updateArchive(t, file, archive, generated)

@@ -16,15 +16,15 @@ func TestUnitConverter_AdaptsBrokerUnit(t *testing.T) {
 		u          unitConverter
 		line, want string
 	}{
-		{"the script that ends every Kafka", colocated, "ExecStop=/opt/kafka/bin/kafka-server-stop.sh", ""},
-		{"ZooKeeper alone", colocated, "Requires=zookeeper.service", ""},
+		{"script that stops every Kafka process", colocated, "ExecStop=/opt/kafka/bin/kafka-server-stop.sh", ""},
+		{"only ZooKeeper", colocated, "Requires=zookeeper.service", ""},
 		{"ZooKeeper and others", colocated, "After=network.target zookeeper.service", "After=network.target"},
-		{"a port for JMX", colocated, "Environment=JMX_PORT=9999", ""},
-		{"a port among others", colocated, `Environment="A=b" "JMX_PORT=9999"`, `Environment="A=b"`},
-		{"an agent", colocated, `Environment="KAFKA_OPTS=-javaagent:/x.jar=7071:/x.yaml -Da=b"`, `Environment="KAFKA_OPTS= -Da=b"`},
-		{"a port on a machine of its own", dedicated, "Environment=JMX_PORT=9999", "Environment=JMX_PORT=9999"},
-		{"the file", colocated, "ExecStart=/opt/start.sh /etc/kafka/server.properties", "ExecStart=/opt/start.sh /etc/kafka/controller.properties"},
-		{"the folder of logs", colocated, `ExecStart=/java -Xlog:gc:file=/logs/gc.log -Dkafka.logs.dir=/logs -Xmx6g`, `ExecStart=/java -Xlog:gc:file=/logs/controller/gc.log -Dkafka.logs.dir=/logs/controller -Xmx1g`},
+		{"JMX port", colocated, "Environment=JMX_PORT=9999", ""},
+		{"JMX port among other variables", colocated, `Environment="A=b" "JMX_PORT=9999"`, `Environment="A=b"`},
+		{"Java agent", colocated, `Environment="KAFKA_OPTS=-javaagent:/x.jar=7071:/x.yaml -Da=b"`, `Environment="KAFKA_OPTS= -Da=b"`},
+		{"JMX port on a dedicated host", dedicated, "Environment=JMX_PORT=9999", "Environment=JMX_PORT=9999"},
+		{"properties file", colocated, "ExecStart=/opt/start.sh /etc/kafka/server.properties", "ExecStart=/opt/start.sh /etc/kafka/controller.properties"},
+		{"server log directory", colocated, `ExecStart=/java -Xlog:gc:file=/logs/gc.log -Dkafka.logs.dir=/logs -Xmx6g`, `ExecStart=/java -Xlog:gc:file=/logs/controller/gc.log -Dkafka.logs.dir=/logs/controller -Xmx1g`},
 		{"a small heap", colocated, "Environment=KAFKA_HEAP_OPTS=-Xmx512m", "Environment=KAFKA_HEAP_OPTS=-Xmx512m"},
 		{"limits", colocated, "LimitNOFILE=100000", "LimitNOFILE=100000"},
 	} {
@@ -34,6 +34,6 @@ func TestUnitConverter_AdaptsBrokerUnit(t *testing.T) {
 	}
 	text := colocated.convert("[Service]\nEnvironment=KAFKA_OPTS=-Djavax.net.ssl.keyStorePassword=hunter2\nEnvironmentFile=/etc/default/kafka\n")
 	if strings.Contains(text, "hunter2") || !strings.Contains(text, "FILL IN") || !strings.Contains(text, "override this unit") {
-		t.Errorf("a secret, or no word on it:\n%s", text)
+		t.Errorf("the unit contains a secret or is missing a note:\n%s", text)
 	}
 }

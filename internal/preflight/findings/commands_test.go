@@ -29,21 +29,21 @@ func TestCommands_ReportsUnusableCommands(t *testing.T) {
 		3002, "systemctl start kafka-controller", unit(func(u *Unit) { u.Load = "not-found" }))
 	unchecked := machine(1, Machine{Way: known(true), Unusable: facts.Unknown[[]Unusable]("no sh", "programs", time.Unix(1, 0))})
 	judgeAll(t, []seen{
-		{"programs that nobody could look for", unchecked, "MIG387", Unknown, "broker 1: no sh"},
-		{"one program that three nodes lack", programs, "MIG387", Found, "{Where:broker 1, broker 2, broker 3 Seen:commands.start, commands.stop: the program kafka-ctl"},
-		{"a program without the right to run it", withObstacle(Denied), "MIG387", Found, "has no permission to run it"},
-		{"a program that sudo refuses", withObstacle(Forbidden), "MIG387", Found, "NOPASSWD"},
-		{"units that root alone may start", withObstacle(Reserved), "MIG387", Found, "systemd accepts this command only from root"},
-		{"a rule that nobody can see", withObstacle(Doubtful), "MIG387", Clear, ""},
-		{"a rule that nobody can see, and that is said", withObstacle(Doubtful), "MIG369", Found, "broker 2"},
-		{"units that are not there", state("not-found"), "MIG387", Found, "{Where:broker 1, broker 2 Seen:the systemd unit does not exist: kafka@1, kafka@2"},
-		{"a controller's unit that nobody has written", newUnits, "MIG387", Found, "{Where:controller 3001, controller 3002 Seen:the systemd unit does not exist: kafka-controller Fix:Create a controller unit based on"},
-		{"a slip of the pen in one command", mistyped, "MIG387", Found, "commands.running: unit kafk"},
-		{"a unit that reads another file", reads("/etc/kafka/kraft/controller.properties"), "MIG387", Found, "starts Kafka with /etc/kafka/kraft/controller.properties"},
-		{"a unit that reads the file", reads(healthy().Migration.Nodes[3].Properties), "MIG387", Clear, ""},
+		{"programs could not be checked", unchecked, "MIG387", Unknown, "broker 1: no sh"},
+		{"program missing on three nodes", programs, "MIG387", Found, "{Where:broker 1, broker 2, broker 3 Seen:commands.start, commands.stop: the program kafka-ctl"},
+		{"program without execute permission", withObstacle(Denied), "MIG387", Found, "has no permission to run it"},
+		{"program denied by sudo", withObstacle(Forbidden), "MIG387", Found, "NOPASSWD"},
+		{"units that only root can start", withObstacle(Reserved), "MIG387", Found, "systemd accepts this command only from root"},
+		{"unverifiable polkit rule does not block", withObstacle(Doubtful), "MIG387", Clear, ""},
+		{"unverifiable polkit rule causes a warning", withObstacle(Doubtful), "MIG369", Found, "broker 2"},
+		{"missing units", state("not-found"), "MIG387", Found, "{Where:broker 1, broker 2 Seen:the systemd unit does not exist: kafka@1, kafka@2"},
+		{"missing controller unit", newUnits, "MIG387", Found, "{Where:controller 3001, controller 3002 Seen:the systemd unit does not exist: kafka-controller Fix:Create a controller unit based on"},
+		{"typo in one command", mistyped, "MIG387", Found, "commands.running: unit kafk"},
+		{"unit reads a different properties file", reads("/etc/kafka/kraft/controller.properties"), "MIG387", Found, "starts Kafka with /etc/kafka/kraft/controller.properties"},
+		{"unit reads the configured properties file", reads(healthy().Migration.Nodes[3].Properties), "MIG387", Clear, ""},
 		{"masked units", state("masked"), "MIG387", Found, "masked"},
-		{"units that are there", state("loaded"), "MIG387", Clear, ""},
-		{"a container that is not there", container, "MIG387", Found, "does not exist: kafka-3001"},
+		{"loaded units", state("loaded"), "MIG387", Clear, ""},
+		{"missing container", container, "MIG387", Found, "does not exist: kafka-3001"},
 	})
 }
 
@@ -64,13 +64,13 @@ func TestRunningCommand_MustMatchNodeState(t *testing.T) {
 	}
 	refused := facts.Unknown[bool]("sudo: a password is required", "running", time.Unix(1, 0))
 	judgeAll(t, []seen{
-		{"it sees another process", controller(known(true), false), "MIG388", Found, "{Where:controller 3001 Seen:commands.running reports that the node is running"},
-		{"a controller that runs", controller(known(true), true), "MIG388", Clear, ""},
-		{"a controller that is not there yet", controller(known(false), false), "MIG388", Clear, ""},
-		{"nobody may ask for a controller", controller(refused, false), "MIG388", Found, "a password is required"},
-		{"it says no", withResult(known(false), true), "MIG388", Found, "{Where:broker 1, broker 2 Seen:the node responds to requests"},
-		{"it fails", withResult(facts.Unknown[bool]("exited 127", "running", time.Unix(1, 0)), true), "MIG388", Found, "exited 127"},
-		{"it says yes", withResult(known(true), true), "MIG388", Clear, ""},
-		{"the broker is down indeed", withResult(known(false), false), "MIG388", Clear, ""},
+		{"command matches another process", controller(known(true), false), "MIG388", Found, "{Where:controller 3001 Seen:commands.running reports that the node is running"},
+		{"running controller", controller(known(true), true), "MIG388", Clear, ""},
+		{"controller not provisioned yet", controller(known(false), false), "MIG388", Clear, ""},
+		{"command denied on a controller", controller(refused, false), "MIG388", Found, "a password is required"},
+		{"live broker reported as stopped", withResult(known(false), true), "MIG388", Found, "{Where:broker 1, broker 2 Seen:the node responds to requests"},
+		{"command fails", withResult(facts.Unknown[bool]("exited 127", "running", time.Unix(1, 0)), true), "MIG388", Found, "exited 127"},
+		{"live broker reported as running", withResult(known(true), true), "MIG388", Clear, ""},
+		{"stopped broker reported as stopped", withResult(known(false), false), "MIG388", Clear, ""},
 	})
 }

@@ -50,7 +50,7 @@ func TestDifferences_MatchPlanNotes(t *testing.T) {
 				}
 			}
 			if notes := renderNotes(t, s, row.Mode, file, key, value); len(reported) != 1 || !slices.Contains(notes, reported[0]) {
-				t.Errorf("%s=%s: preflight says %q, the plan's file %q", key, value, reported, notes)
+				t.Errorf("%s=%s: preflight reports %q, but the plan's notes are %q", key, value, reported, notes)
 			}
 		}
 	}
@@ -77,19 +77,19 @@ func TestDifferences_ReportsConfigsThatChangeOnRestart(t *testing.T) {
 	}
 	file := func(text string) Survey { return withFile(withZnodes(nil), 1, text) }
 	judgeAll(t, []seen{
-		{"a limit that only ZooKeeper has", dynamic("max.connections.per.ip", "500", "max.connections.per.ip=50\n"), "MIG412", Found, `max.connections.per.ip="500" from /config/brokers/1`},
-		{"and that nobody calls nothing to do", dynamic("max.connections.per.ip", "500", "max.connections.per.ip=50\n"), "MIG235", Clear, ""},
-		{"the same in both", dynamic("max.connections.per.ip", "500", "max.connections.per.ip=500\n"), "MIG412", Clear, ""},
-		{"a limit that Kafka does keep", dynamic("max.connections", "500", ""), "MIG412", Clear, ""},
-		{"leaders that may stay elsewhere", file("leader.imbalance.per.broker.percentage=50\n"), "MIG411", Found, "KRaft controllers ignore it"},
-		{"leaders that nobody moves", file("leader.imbalance.per.broker.percentage=50\nauto.leader.rebalance.enable=false\n"), "MIG411", Clear, ""},
-		{"a cleaner with more threads than its file has", dynamic("log.cleaner.threads", "4", ""), "MIG411", Found, `log.cleaner.threads="4"`},
-		{"an unclean election for one broker", dynamic("unclean.leader.election.enable", "true", ""), "MIG412", Found, "the controllers apply it"},
-		{"one that its file has too", dynamic("unclean.leader.election.enable", "true", "unclean.leader.election.enable=true\n"), "MIG412", Clear, ""},
-		{"a reporter of somebody's", file("metric.reporters=org.apache.kafka.common.metrics.JmxReporter,com.acme.Metrics\n"), "MIG411", Found, "controller_defaults.settings"},
-		{"Kafka's own reporter", file("metric.reporters=org.apache.kafka.common.metrics.JmxReporter\n"), "MIG411", Clear, ""},
+		{"limit set only in ZooKeeper", dynamic("max.connections.per.ip", "500", "max.connections.per.ip=50\n"), "MIG412", Found, `max.connections.per.ip="500" from /config/brokers/1`},
+		{"limit is not reported as a harmless override", dynamic("max.connections.per.ip", "500", "max.connections.per.ip=50\n"), "MIG235", Clear, ""},
+		{"same limit in ZooKeeper and the file", dynamic("max.connections.per.ip", "500", "max.connections.per.ip=500\n"), "MIG412", Clear, ""},
+		{"limit that Kafka preserves", dynamic("max.connections", "500", ""), "MIG412", Clear, ""},
+		{"custom leader imbalance threshold", file("leader.imbalance.per.broker.percentage=50\n"), "MIG411", Found, "KRaft controllers ignore it"},
+		{"automatic leader rebalancing disabled", file("leader.imbalance.per.broker.percentage=50\nauto.leader.rebalance.enable=false\n"), "MIG411", Clear, ""},
+		{"dynamic log cleaner thread count", dynamic("log.cleaner.threads", "4", ""), "MIG411", Found, `log.cleaner.threads="4"`},
+		{"per-broker unclean leader election", dynamic("unclean.leader.election.enable", "true", ""), "MIG412", Found, "the controllers apply it"},
+		{"unclean leader election also enabled in the file", dynamic("unclean.leader.election.enable", "true", "unclean.leader.election.enable=true\n"), "MIG412", Clear, ""},
+		{"custom metrics reporter", file("metric.reporters=org.apache.kafka.common.metrics.JmxReporter,com.acme.Metrics\n"), "MIG411", Found, "controller_defaults.settings"},
+		{"built-in metrics reporter", file("metric.reporters=org.apache.kafka.common.metrics.JmxReporter\n"), "MIG411", Clear, ""},
 		{"a secret", file("password.encoder.secret=hunter2\n"), "MIG411", Found, `password.encoder.secret="[redacted]"`},
 		{"the new coordinator", file("group.coordinator.new.enable=true\n"), "MIG412", Found, "new group coordinator"},
-		{"Kafka's own example", file("leader.imbalance.per.broker.percentage=10\nzookeeper.session.timeout.ms=18000\ncontroller.socket.timeout.ms=30000\n"), "MIG411", Clear, ""},
+		{"Kafka's example config", file("leader.imbalance.per.broker.percentage=10\nzookeeper.session.timeout.ms=18000\ncontroller.socket.timeout.ms=30000\n"), "MIG411", Clear, ""},
 	})
 }

@@ -25,12 +25,12 @@ func TestLogDirs_MapsContainerPathsToHost(t *testing.T) {
 	named := with(true, nil, "/srv/a", "/srv/b")
 	named.Machines[1] = Machine{Folders: map[string]facts.Fact[Folder]{"/srv/a": known(Folder{Odd: []string{metadataFolder}, Whole: true})}}
 	judgeAll(t, []seen{
-		{"the line to write", with(false, mounts), "MIG304", Found, "log_dirs: [/srv/kafka-1/a, /fast/b]"},
+		{"remedy includes the log_dirs line", with(false, mounts), "MIG304", Found, "log_dirs: [/srv/kafka-1/a, /fast/b]"},
 		{"a disk that is not mounted", with(false, nil), "MIG304", Found, "Check that the disk is mounted"},
 		{"with log_dirs", with(true, mounts, "/srv/kafka-1/a", "/fast/b"), "MIG304", Clear, ""},
-		{"with one folder too few", with(true, mounts, "/srv/kafka-1/a"), "MIG304", Found, "2 directories, but log_dirs in migrations.yaml has 1"},
-		{"the metadata folder is known by its place", named, "MIG355", Clear, ""},
-		{"and what lies there is said", named, "MIG356", Found, "/srv/a"},
+		{"log_dirs is missing a directory", with(true, mounts, "/srv/kafka-1/a"), "MIG304", Found, "2 directories, but log_dirs in migrations.yaml has 1"},
+		{"metadata directory is recognized by its position", named, "MIG355", Clear, ""},
+		{"leftover metadata log is reported", named, "MIG356", Found, "/srv/a"},
 	})
 }
 

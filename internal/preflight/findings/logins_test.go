@@ -20,10 +20,10 @@ func TestSuperUsers_ChecksControllerSASLPrincipal(t *testing.T) {
 	allowed := controllerSetting(brokers(""), login, jaasFor("kraft"))
 	allowed.Tree = withZnodes(map[string]*string{"/kafka-acl/Cluster/kafka-cluster": &rule}).Tree
 	judgeAll(t, []seen{
-		{"as the brokers do", brokers(""), "MIG325", Clear, ""},
-		{"as somebody else", controllerSetting(brokers(""), login, jaasFor("kraft")), "MIG325", Found, "controller 3001 authenticates to the brokers as User:kraft"},
-		{"who may by an ACL", allowed, "MIG325", Clear, ""},
-		{"by Kerberos", brokers(kerberos), "MIG325", Found, "as User:kraft"},
-		{"by names that rules make", brokers(kerberos + "sasl.kerberos.principal.to.local.rules=RULE:[2:$1]\n"), "MIG386", Unknown, "the principal that controller 3001 uses to connect to the brokers"},
+		{"same principal as the brokers", brokers(""), "MIG325", Clear, ""},
+		{"different principal", controllerSetting(brokers(""), login, jaasFor("kraft")), "MIG325", Found, "controller 3001 authenticates to the brokers as User:kraft"},
+		{"principal allowed by an ACL", allowed, "MIG325", Clear, ""},
+		{"Kerberos principal", brokers(kerberos), "MIG325", Found, "as User:kraft"},
+		{"principal mapping rules", brokers(kerberos + "sasl.kerberos.principal.to.local.rules=RULE:[2:$1]\n"), "MIG386", Unknown, "the principal that controller 3001 uses to connect to the brokers"},
 	})
 }

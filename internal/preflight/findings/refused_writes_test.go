@@ -15,8 +15,8 @@ func TestRevertWrites_BlockIfZooKeeperDeniesThem(t *testing.T) {
 		return s
 	}
 	judgeAll(t, []seen{
-		{"everything may be written", with(known([]string(nil))), "MIG431", Clear, ""},
-		{"the epoch may not", with(known([]string{"set /controller_epoch"})), "MIG431", Found, "set /controller_epoch"},
-		{"no answer", with(facts.Unknown[[]string]("timed out:", "test", time.Unix(1, 0))), "MIG431", Unknown, "timed out:"},
+		{"all writes allowed", with(known([]string(nil))), "MIG431", Clear, ""},
+		{"controller epoch write denied", with(known([]string{"set /controller_epoch"})), "MIG431", Found, "set /controller_epoch"},
+		{"no response", with(facts.Unknown[[]string]("timed out:", "test", time.Unix(1, 0))), "MIG431", Unknown, "timed out:"},
 	})
 }

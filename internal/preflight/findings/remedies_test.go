@@ -11,12 +11,12 @@ func TestRemedies_MatchFindingsOneToOne(t *testing.T) {
 	left := remedies()
 	for _, r := range All() {
 		if left[r.Code] == "" {
-			t.Errorf("%s has none: %s", r.Code, r.Title)
+			t.Errorf("%s has no remedy: %s", r.Code, r.Title)
 		}
 		delete(left, r.Code)
 	}
 	for code, text := range left {
-		t.Errorf("%s is no finding: %s", code, text)
+		t.Errorf("%s has a remedy but no finding: %s", code, text)
 	}
 }
 
@@ -33,17 +33,17 @@ func TestRemedies_PrintTheZnodeToWrite(t *testing.T) {
 	truncated := map[string]*string{orders: is("{")}
 	const noAssignment = "no valid assignment"
 	judgeAll(t, []seen{
-		{"a served topic", serving(truncated, served(1, ordersID, 2, 1), served(0, ordersID, 1, 2)), "MIG211", Found,
+		{"topic in the brokers' metadata", serving(truncated, served(1, ordersID, 2, 1), served(0, ordersID, 1, 2)), "MIG211", Found,
 			"`set " + orders + ` {"version":3,"topic_id":"` + ordersID + `","partitions":{"0":[1,2],"1":[2,1]}}`},
 		{"before topic IDs", serving(truncated, served(0, facts.NoTopicID, 1, 2)), "MIG211", Found, `{"version":1,"partitions":{"0":[1,2]}}`},
 		{"no broker knows the topic", serving(truncated), "MIG211", Found, noAssignment},
-		{"the brokers lack a partition", serving(truncated, served(1, ordersID, 1, 2)), "MIG211", Found, noAssignment},
-		{"the brokers have a replica twice", serving(truncated, served(0, ordersID, 1, 1)), "MIG211", Found, noAssignment},
-		{"a deleted state", serving(map[string]*string{state: is("absent")}, served(0, ordersID, 2, 1)), "MIG215", Found, "`create " + state + "`, then `set " + state},
-		{"a cut state", serving(map[string]*string{state: is("{")}, served(0, ordersID, 2, 1)), "MIG215", Found, `"leader":2,"leader_epoch":5,"isr":[2,1]}`},
+		{"partition missing from the brokers' metadata", serving(truncated, served(1, ordersID, 1, 2)), "MIG211", Found, noAssignment},
+		{"duplicate replica in the brokers' metadata", serving(truncated, served(0, ordersID, 1, 1)), "MIG211", Found, noAssignment},
+		{"deleted partition state", serving(map[string]*string{state: is("absent")}, served(0, ordersID, 2, 1)), "MIG215", Found, "`create " + state + "`, then `set " + state},
+		{"truncated partition state", serving(map[string]*string{state: is("{")}, served(0, ordersID, 2, 1)), "MIG215", Found, `"leader":2,"leader_epoch":5,"isr":[2,1]}`},
 		{"a deleted epoch", withZnodes(map[string]*string{"/controller_epoch": is("absent")}), "MIG207", Found, "`create /controller_epoch EPOCH`"},
 		{"an unparsable epoch", withZnodes(map[string]*string{"/controller_epoch": is("x")}), "MIG207", Found, "`set /controller_epoch EPOCH`"},
-		{"producer IDs without a time", withZnodes(map[string]*string{"/latest_producer_id_block": is("7")}), "MIG208", Found, `"block_start":"1000000000000000"`},
+		{"producer ID block without a timestamp", withZnodes(map[string]*string{"/latest_producer_id_block": is("7")}), "MIG208", Found, `"block_start":"1000000000000000"`},
 	})
 }
 

@@ -24,13 +24,13 @@ func TestStopCommand_BypassesServiceManager(t *testing.T) {
 	container := func(policy string) Managed { return Managed{Container: &Container{Restart: policy}} }
 	never := unit(func(u *Unit) { u.Restart = "no" })
 	judgeAll(t, []seen{
-		{"a unit that starts again", withStopScript(with("systemctl start kafka", script, unit(nil))), "MIG390", Found, "kafka has Restart=on-failure"},
-		{"what to write", withStopScript(with("sudo -n systemctl start kafka", script, unit(nil))), "MIG390", Found, "stop: [sudo, -n, systemctl, stop, kafka]"},
-		{"one that does not", withStopScript(with("systemctl start kafka", script, never)), "MIG390", Clear, ""},
-		{"a script that may ask the manager", with("systemctl start kafka", "/usr/local/bin/stop-kafka", unit(nil)), "MIG390", Clear, ""},
-		{"by its manager", with("systemctl start kafka", "sudo -n systemctl stop kafka", unit(nil)), "MIG390", Clear, ""},
+		{"unit that restarts automatically", withStopScript(with("systemctl start kafka", script, unit(nil))), "MIG390", Found, "kafka has Restart=on-failure"},
+		{"remedy includes the stop command", withStopScript(with("sudo -n systemctl start kafka", script, unit(nil))), "MIG390", Found, "stop: [sudo, -n, systemctl, stop, kafka]"},
+		{"unit that does not restart", withStopScript(with("systemctl start kafka", script, never)), "MIG390", Clear, ""},
+		{"script that may call the service manager", with("systemctl start kafka", "/usr/local/bin/stop-kafka", unit(nil)), "MIG390", Clear, ""},
+		{"stopped through the service manager", with("systemctl start kafka", "sudo -n systemctl stop kafka", unit(nil)), "MIG390", Clear, ""},
 		{"a container", with("docker start k1", "docker exec k1 kill 1", container("always")), "MIG390", Found, "restart policy always"},
-		{"a container by its engine", with("docker start k1", "docker stop -t 300 k1", container("always")), "MIG390", Clear, ""},
+		{"container stopped through its engine", with("docker start k1", "docker stop -t 300 k1", container("always")), "MIG390", Clear, ""},
 		{"a container without a policy", with("docker start k1", "docker exec k1 kill 1", container("no")), "MIG390", Clear, ""},
 	})
 }
@@ -45,10 +45,10 @@ func TestCrashDrill_WarnsIfControllerAddressDisappears(t *testing.T) {
 	uncreated.Machines = nil
 	uncreated.Migration.Nodes[3].Deliver = &config.Deliver{Compose: []string{"compose.yaml"}}
 	judgeAll(t, []seen{
-		{"before Compose has created it", uncreated, "MIG389", Found, "controller 3001"},
+		{"container not yet created by Compose", uncreated, "MIG389", Found, "controller 3001"},
 		{"by default", with(true, 15*time.Second, "clean", "crash"), "MIG389", Found, "controller 3001"},
-		{"with time enough", with(true, 30*time.Second, "clean", "crash"), "MIG389", Clear, ""},
-		{"without a crash", with(true, 15*time.Second, "clean"), "MIG389", Clear, ""},
-		{"by a port of its machine", with(false, 15*time.Second, "clean", "crash"), "MIG389", Clear, ""},
+		{"sufficient unavailability limit", with(true, 30*time.Second, "clean", "crash"), "MIG389", Clear, ""},
+		{"no crash drill", with(true, 15*time.Second, "clean"), "MIG389", Clear, ""},
+		{"container uses a host port", with(false, 15*time.Second, "clean", "crash"), "MIG389", Clear, ""},
 	})
 }

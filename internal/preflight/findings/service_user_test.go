@@ -22,15 +22,15 @@ func TestServiceUser_ReportsMissingPermissions(t *testing.T) {
 	untested := facts.Unknown[[]Tried]("cannot run commands as kafka: sudo (not there)", "x", time.Unix(1, 0))
 	root := unit(func(u *Unit) { u.User = "" })
 	judgeAll(t, []seen{
-		{"a key store of root's", withAccess(Read, "/etc/k.jks", "/etc/k.jks"), "MIG397", Found, "its user kafka has no permission to read /etc/k.jks (ssl.keystore.location)"},
-		{"a folder of root's", withAccess(Enter, "/etc/kafka", "/etc/kafka"), "MIG397", Found, "chmod o+x /etc/kafka"},
-		{"all may be read", withAccess(Read, "/etc/k.jks", ""), "MIG397", Clear, ""},
-		{"a log folder in one of root's", withAccess(Write, "/var/lib/meta", "/var/lib"), "MIG398", Found, "install -d -o kafka /var/lib/meta"},
-		{"which does not block", withAccess(Write, "/var/lib/meta", "/var/lib"), "MIG397", Clear, ""},
-		{"nothing to try with", with(unit(nil), untested), "MIG399", Unknown, "sudo (not there)"},
-		{"which does not block either", with(unit(nil), untested), "MIG397", Clear, ""},
-		{"root may do all", with(root, facts.Fact[[]Tried]{}), "MIG399", Clear, ""},
-		{"a user that is not known", healthy(), "MIG399", Clear, ""},
+		{"keystore owned by root", withAccess(Read, "/etc/k.jks", "/etc/k.jks"), "MIG397", Found, "its user kafka has no permission to read /etc/k.jks (ssl.keystore.location)"},
+		{"directory owned by root", withAccess(Enter, "/etc/kafka", "/etc/kafka"), "MIG397", Found, "chmod o+x /etc/kafka"},
+		{"all files readable", withAccess(Read, "/etc/k.jks", ""), "MIG397", Clear, ""},
+		{"log directory under a parent owned by root", withAccess(Write, "/var/lib/meta", "/var/lib"), "MIG398", Found, "install -d -o kafka /var/lib/meta"},
+		{"unwritable log directory does not block", withAccess(Write, "/var/lib/meta", "/var/lib"), "MIG397", Clear, ""},
+		{"permissions cannot be checked", with(unit(nil), untested), "MIG399", Unknown, "sudo (not there)"},
+		{"unchecked permissions do not block", with(unit(nil), untested), "MIG397", Clear, ""},
+		{"service runs as root", with(root, facts.Fact[[]Tried]{}), "MIG399", Clear, ""},
+		{"unknown service user", healthy(), "MIG399", Clear, ""},
 	})
 	s := controllerSetting(healthy(), "ssl.truststore.location", "/etc/ts.jks")
 	if got := fmt.Sprint(Usages(s, s.Migration.Nodes[4])); got != "[{enter /etc/kafka properties} {read /etc/ts.jks ssl.truststore.location} {write /var/lib/kafka/metadata log directory}]" {

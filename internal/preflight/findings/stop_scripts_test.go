@@ -31,20 +31,20 @@ func TestStopCommand_StopsNeighbors(t *testing.T) {
 	uninspected := with(Sweep{}, nil, nil)
 	delete(uninspected.Machines, 3001)
 	judgeAll(t, []seen{
-		{"one that comes back", with(Sweep{}, nil, nil), "MIG395", Found, "controller 3001 (Restart=on-failure restarts it)"},
-		{"and does not stay off", with(Sweep{}, nil, nil), "MIG394", Clear, ""},
-		{"one that stays off", with(Sweep{}, nil, restart("on-abnormal")), "MIG394", Found, "controller 3001 (Restart=on-abnormal does not restart it)"},
-		{"one whose unit takes 143 for success", with(Sweep{}, nil, restart("on-failure", "143")), "MIG394", Found, "does not restart it"},
-		{"one that is always started", with(Sweep{}, nil, restart("always", "143")), "MIG395", Found, "Restart=always"},
-		{"one of which nothing is known", uninspected, "MIG394", Found, "nothing is known to restart it"},
-		{"the lines to write", with(Sweep{}, nil, nil), "MIG395", Found, `On its host: printf '[Service]\nExecStop=\n' | sudo -n install -D -m 644 /dev/stdin /etc/systemd/system/kafka.service.d/own-stop.conf && sudo -n systemctl daemon-reload`},
-		{"each on a machine of its own", separateHosts, "MIG395", Clear, ""},
-		{"by role, and the other has another", with(Sweep{Role: "broker"}, nil, nil), "MIG395", Clear, ""},
-		{"by role, and the other has it too", with(Sweep{Role: "controller"}, nil, nil), "MIG395", Found, "controller 3001"},
+		{"neighbor is restarted", with(Sweep{}, nil, nil), "MIG395", Found, "controller 3001 (Restart=on-failure restarts it)"},
+		{"restarted neighbor is not reported as staying down", with(Sweep{}, nil, nil), "MIG394", Clear, ""},
+		{"neighbor stays down", with(Sweep{}, nil, restart("on-abnormal")), "MIG394", Found, "controller 3001 (Restart=on-abnormal does not restart it)"},
+		{"neighbor's unit treats exit code 143 as success", with(Sweep{}, nil, restart("on-failure", "143")), "MIG394", Found, "does not restart it"},
+		{"neighbor is always restarted", with(Sweep{}, nil, restart("always", "143")), "MIG395", Found, "Restart=always"},
+		{"neighbor was not inspected", uninspected, "MIG394", Found, "nothing is known to restart it"},
+		{"remedy includes the unit override", with(Sweep{}, nil, nil), "MIG395", Found, `On its host: printf '[Service]\nExecStop=\n' | sudo -n install -D -m 644 /dev/stdin /etc/systemd/system/kafka.service.d/own-stop.conf && sudo -n systemctl daemon-reload`},
+		{"separate hosts", separateHosts, "MIG395", Clear, ""},
+		{"by role, neighbor has a different role", with(Sweep{Role: "broker"}, nil, nil), "MIG395", Clear, ""},
+		{"by role, neighbor has that role", with(Sweep{Role: "controller"}, nil, nil), "MIG395", Found, "controller 3001"},
 		{"by id", with(Sweep{ID: "1"}, nil, nil), "MIG395", Clear, ""},
-		{"a user who may not end the other", with(Sweep{}, user("kafka"), user("kraft")), "MIG395", Clear, ""},
-		{"root ends everybody", with(Sweep{}, user(""), user("kraft")), "MIG395", Found, "controller 3001"},
-		{"no such stop", healthy(), "MIG394", Clear, ""},
+		{"user cannot signal the neighbor", with(Sweep{}, user("kafka"), user("kraft")), "MIG395", Clear, ""},
+		{"root can signal every process", with(Sweep{}, user(""), user("kraft")), "MIG395", Found, "controller 3001"},
+		{"no stop script", healthy(), "MIG394", Clear, ""},
 	})
 }
 
@@ -58,11 +58,11 @@ func TestStopCommand_MissesZooKeeperModeBroker(t *testing.T) {
 	judgeAll(t, []seen{
 		{"by role", with(Sweep{Role: "broker"}, ""), "MIG396", Found, "process.roles=broker"},
 		{"by id", with(Sweep{ID: "1"}, ""), "MIG396", Found, "node.id=1"},
-		{"by an id that the file has", with(Sweep{ID: "1"}, "node.id=1\n"), "MIG396", Clear, ""},
-		{"all", with(Sweep{}, ""), "MIG396", Clear, ""},
-		{"in a unit, whose process systemd ends", with(Sweep{Role: "broker", InUnit: true}, ""), "MIG396", Clear, ""},
+		{"by an ID that is set in the file", with(Sweep{ID: "1"}, "node.id=1\n"), "MIG396", Clear, ""},
+		{"no filter", with(Sweep{}, ""), "MIG396", Clear, ""},
+		{"in a unit, where systemd stops the process", with(Sweep{Role: "broker", InUnit: true}, ""), "MIG396", Clear, ""},
 	})
 	if f := judged(t, with(Sweep{}, ""), "MIG394"); f.Verdict != Found || !strings.Contains(f.Items[0].Fix, "commands.stop") {
-		t.Errorf("all nodes of this machine are ended by a stop command: %+v", f)
+		t.Errorf("want a finding for a stop command that stops all nodes on the host: %+v", f)
 	}
 }

@@ -23,26 +23,26 @@ func TestValidation_ReportsKafkaRejections(t *testing.T) {
 	wrong := withFile(healthy(), 2, "log.retention.ms=0\n")
 	badValue := withFile(healthy(), 2, "num.io.threads=many\n")
 	judgeAll(t, []seen{
-		{"all is well", withResult(healthy(), 2, "", result("")), refusedNow, Clear, ""},
-		{"and will be", withResult(healthy(), 2, "", result("")), refusedToCome, Clear, ""},
-		{"a rule that only Kafka knows", withResult(wrong, 2, "", result(rule)), refusedNow, Found, "server.properties:8"},
-		{"in its words", withResult(wrong, 2, "", result(rule)), refusedNow, Found, `Kafka reports "log.retention.ms must be`},
-		{"which is not said of files to come", withResult(wrong, 2, "", result(rule)), refusedToCome, Clear, ""},
-		{"a file to come", withResult(healthy(), 2, cluster.KRaft, result(rule)), refusedToCome, Found, "planned for KRaft mode"},
+		{"valid current files", withResult(healthy(), 2, "", result("")), refusedNow, Clear, ""},
+		{"valid planned files", withResult(healthy(), 2, "", result("")), refusedToCome, Clear, ""},
+		{"rule that only Kafka checks", withResult(wrong, 2, "", result(rule)), refusedNow, Found, "server.properties:8"},
+		{"Kafka's error is quoted", withResult(wrong, 2, "", result(rule)), refusedNow, Found, `Kafka reports "log.retention.ms must be`},
+		{"error in a current file is not repeated for planned files", withResult(wrong, 2, "", result(rule)), refusedToCome, Clear, ""},
+		{"invalid planned file", withResult(healthy(), 2, cluster.KRaft, result(rule)), refusedToCome, Found, "planned for KRaft mode"},
 		{"a generated config is not the user's fault", withResult(healthy(), 2, cluster.KRaft, result(rule)), refusedToCome, Found, Remedy(refusedToCome)},
 		{"an inherited config is corrected at its source", withResult(wrong, 2, cluster.KRaft, result(rule)), refusedToCome, Found, "which sets log.retention.ms. Correct it there"},
-		{"a file like another node's", withResult(healthy(), 1, cluster.ZKMigrating, result(rule)), refusedToCome, Found, "for the file of broker 2, which is equivalent"},
-		{"a value that the table knows", withResult(badValue, 2, "", result("Invalid value many for configuration num.io.threads: Not a number of type INT")), refusedNow, Skipped, ""},
-		{"is the table's to say", withResult(badValue, 2, "", result("Invalid value many for configuration num.io.threads: Not a number of type INT")), codeInvalidValue, Found, "num.io.threads"},
-		{"no answer is no fault", withResult(healthy(), 2, "", timedOut), refusedNow, Skipped, ""},
-		{"and is told", withResult(healthy(), 2, "", timedOut), codeNotValidated, Unknown, "broker 2: kafka-storage.sh took longer"},
-		{"nobody was asked", healthy(), refusedNow, Skipped, ""},
-		{"which needs no remark", healthy(), codeNotValidated, Clear, ""},
+		{"file equivalent to another node's", withResult(healthy(), 1, cluster.ZKMigrating, result(rule)), refusedToCome, Found, "for the file of broker 2, which is equivalent"},
+		{"invalid value covered by the config table is skipped", withResult(badValue, 2, "", result("Invalid value many for configuration num.io.threads: Not a number of type INT")), refusedNow, Skipped, ""},
+		{"invalid value is reported by the config table check", withResult(badValue, 2, "", result("Invalid value many for configuration num.io.threads: Not a number of type INT")), codeInvalidValue, Found, "num.io.threads"},
+		{"timeout is not a rejection", withResult(healthy(), 2, "", timedOut), refusedNow, Skipped, ""},
+		{"timeout is reported", withResult(healthy(), 2, "", timedOut), codeNotValidated, Unknown, "broker 2: kafka-storage.sh took longer"},
+		{"validation did not run", healthy(), refusedNow, Skipped, ""},
+		{"validation that did not run is not reported", healthy(), codeNotValidated, Clear, ""},
 	})
 	for _, s := range []Survey{withResult(healthy(), 2, "", timedOut), healthy()} {
 		for _, code := range []string{refusedNow, refusedToCome, codeNotValidated} {
 			if f := judged(t, s, code); f.Blocks() {
-				t.Errorf("%s blocks although Kafka refused nothing", code)
+				t.Errorf("%s blocks although Kafka rejected nothing", code)
 			}
 		}
 	}

@@ -58,7 +58,7 @@ func TestTryAs_ReportsDeniedPaths(t *testing.T) {
 	}
 	for _, name := range []string{me.Username, "nobody"} {
 		if name == "nobody" && me.Uid != "0" {
-			t.Log("not root: what another user may do is not tried")
+			t.Log("not running as root: skipping the check for another user")
 			continue
 		}
 		got, err := looker{machine: remote.NewLocal()}.tryAs(t.Context(), name, usages)
@@ -76,7 +76,7 @@ func TestTryAs_ReportsDeniedPaths(t *testing.T) {
 		}
 	}
 	if _, err := (looker{machine: remote.NewLocal()}).tryAs(t.Context(), "no-such-user", usages); err == nil {
-		t.Error("a user that is not there was tried")
+		t.Error("got no error for a nonexistent user")
 	}
 }
 
@@ -84,7 +84,7 @@ func TestParseAccessResults_RejectsIncompleteOutput(t *testing.T) {
 	uses := []findings.Usage{{Use: findings.Read, Path: "/a"}, {Use: findings.Write, Path: "/b"}}
 	for _, malformed := range []string{"", "ok\nok\n", "ok\nend\n", "ok\nno \nend\n", "ok\nmaybe\nend\n", "Welcome\nok\nok\nend\n"} {
 		if _, ok := parseAccessResults(malformed, uses); ok {
-			t.Errorf("%q is an answer", malformed)
+			t.Errorf("malformed output %q was accepted", malformed)
 		}
 	}
 	if got, ok := parseAccessResults("ok\nno /\nend\n", uses); !ok || got[1].Denied != "/" || got[0].Denied != "" {

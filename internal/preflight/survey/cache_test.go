@@ -49,29 +49,29 @@ func TestCache_LimitsHostInspections(t *testing.T) {
 		m: config.Migration{Nodes: []config.Node{{Node: cluster.Node{ID: 1, Role: cluster.Broker}}}}}
 	w.runSurveys(6 * time.Hour)
 	if n := w.runSurveys(24 * time.Hour); n != 24 {
-		t.Errorf("a clear machine was asked %d times in a day", n)
+		t.Errorf("a host without findings was inspected %d times in a day", n)
 	}
 	w.fingerprint = "its file, edited"
 	if n := w.runSurveys(time.Second); n != 1 {
-		t.Error("a machine whose file was edited was not asked at once")
+		t.Error("a host whose file was edited was not inspected immediately")
 	}
 	w.runSurveys(24 * time.Hour)
 
 	blocks := []findings.Finding{{Row: findings.Row{Code: "MIG391"}, Nodes: []int32{1}}}
 	w.list = blocks
 	if n := w.runSurveys(time.Second); n != 1 {
-		t.Errorf("what is found by an old look was not made sure of: asked %d times", n)
+		t.Errorf("a finding based on cached data was not rechecked: %d inspections", n)
 	}
 	if n := w.runSurveys(10 * time.Minute); n != 40 {
-		t.Errorf("somebody mends what was found, and the machine is asked %d times in ten minutes", n)
+		t.Errorf("a host with a new finding was inspected %d times in ten minutes", n)
 	}
 	w.runSurveys(2 * time.Hour)
 	if n := w.runSurveys(24 * time.Hour); n != 144 {
-		t.Errorf("nobody mends it, and the machine is asked %d times in a day", n)
+		t.Errorf("a host with an old finding was inspected %d times in a day", n)
 	}
 	w.list = []findings.Finding{{Row: findings.Row{Code: "MIG391"}, Nodes: []int32{12}}}
 	w.runSurveys(6 * time.Hour)
 	if n := w.runSurveys(24 * time.Hour); n != 24 {
-		t.Errorf("what was found on another node has this one asked %d times in a day", n)
+		t.Errorf("with a finding on another node, the host was inspected %d times in a day", n)
 	}
 }

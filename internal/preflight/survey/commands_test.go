@@ -36,10 +36,10 @@ func TestCommands_ChecksProgramsWithoutRunningThem(t *testing.T) {
 	l.machine = remote.NewWrapper([]string{"env", "PATH=" + dir + ":/usr/bin:/bin"}, nil)
 	l.node.Commands = config.Commands{Stop: []string{"sudo", "-n", "stop"}}
 	if got, err := l.commands(t.Context()); err != nil || len(got) != 0 {
-		t.Errorf("behind a script called sudo: %v, %v", got, err)
+		t.Errorf("with a script named sudo: %v, %v", got, err)
 	}
 	if left, _ := filepath.Glob(ran + "*"); len(left) > 1 || len(left) == 1 && left[0] != ran+"--V" {
-		t.Errorf("something was run: %v", left)
+		t.Errorf("unexpected commands were run: %v", left)
 	}
 }
 
@@ -91,7 +91,7 @@ func TestCommands_ReportsMissingTargets(t *testing.T) {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
 	if ran, _ := filepath.Glob(filepath.Join(dir, "*.ran")); len(ran) > 0 {
-		t.Errorf("something else was run: %v", ran)
+		t.Errorf("unexpected commands were run: %v", ran)
 	}
 }
 
@@ -101,10 +101,10 @@ func TestCommands_ChecksSystemdPermissions(t *testing.T) {
 		id, pkcheck string
 		want        findings.Obstacle
 	}{
-		"root":                    {"0", "", ""},
-		"a user without polkit":   {"1000", "", findings.Reserved},
-		"a user whom it lets":     {"1000", "exit 0", ""},
-		"a user whom it does not": {"1000", "exit 2", findings.Doubtful},
+		"root":                         {"0", "", ""},
+		"a user without polkit":        {"1000", "", findings.Reserved},
+		"a user allowed by polkit":     {"1000", "exit 0", ""},
+		"a user not allowed by polkit": {"1000", "exit 2", findings.Doubtful},
 	} {
 		dir := t.TempDir()
 		for program, text := range map[string]string{"id": "echo " + tt.id, "systemctl": "echo LoadState=loaded", "pkcheck": tt.pkcheck} {

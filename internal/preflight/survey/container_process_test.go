@@ -43,6 +43,6 @@ func TestValidation_RunsInsideContainer(t *testing.T) {
 	}
 	seen.Managed = facts.Known(findings.Managed{Container: &findings.Container{}}, "test", time.Unix(1, 0))
 	if _, ok := insideOf(*n, seen); ok {
-		t.Error("a container that is off can be asked")
+		t.Error("a stopped container is reported as available for commands")
 	}
 }

@@ -66,7 +66,7 @@ func TestInspectHosts_ReportsUnreadableProperties(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := Unseen(c); !strings.Contains(got, "its properties file cannot be read") || !strings.Contains(got, "sudo") {
-		t.Errorf("it says %s", got)
+		t.Errorf("unexpected message: %s", got)
 	}
 }
 
@@ -83,7 +83,7 @@ func TestParseJVMs_SkipsNestedSystems(t *testing.T) {
 		got = append(got, k.pid)
 	}
 	if diff := cmp.Diff([]string{"10", "12", "13"}, got); diff != "" {
-		t.Errorf("processes of this machine and its containers (-want +got):\n%s", diff)
+		t.Errorf("processes of this host and its containers (-want +got):\n%s", diff)
 	}
 }
 
@@ -104,14 +104,14 @@ func TestCgroups_IdentifyUnitOrContainer(t *testing.T) {
 		groups []string
 		want   owner
 	}{
-		"a unit":                           {[]string{"0::/system.slice/kafka.service"}, owner{Unit: "kafka.service"}},
-		"one of a template":                {[]string{"0::/system.slice/system-kafka.slice/kafka@1.service"}, owner{Unit: "kafka@1.service"}},
-		"a container":                      {[]string{"0::/system.slice/docker-" + id + ".scope"}, owner{Program: "docker", Container: id}},
-		"one of the older kind":            {[]string{"4:memory:/docker/" + id}, owner{Program: "docker", Container: id}},
-		"podman's":                         {[]string{"0::/machine.slice/libpod-" + id + ".scope"}, owner{Program: "podman", Container: id}},
-		"a unit of a machine in container": {[]string{"7:blkio:/docker/" + id, "0::/docker/" + id + "/system.slice/kafka.service"}, owner{Unit: "kafka.service"}},
-		"a person's session":               {[]string{"0::/user.slice/user-0.slice/session-3.scope"}, owner{}},
-		"a person's own manager":           {[]string{"0::/user.slice/user-1000.slice/user@1000.service/app.slice/kafka.service"}, owner{}},
+		"a unit":                    {[]string{"0::/system.slice/kafka.service"}, owner{Unit: "kafka.service"}},
+		"a template unit instance":  {[]string{"0::/system.slice/system-kafka.slice/kafka@1.service"}, owner{Unit: "kafka@1.service"}},
+		"a container":               {[]string{"0::/system.slice/docker-" + id + ".scope"}, owner{Program: "docker", Container: id}},
+		"a cgroup v1 container":     {[]string{"4:memory:/docker/" + id}, owner{Program: "docker", Container: id}},
+		"a Podman container":        {[]string{"0::/machine.slice/libpod-" + id + ".scope"}, owner{Program: "podman", Container: id}},
+		"a unit inside a container": {[]string{"7:blkio:/docker/" + id, "0::/docker/" + id + "/system.slice/kafka.service"}, owner{Unit: "kafka.service"}},
+		"a user session":            {[]string{"0::/user.slice/user-0.slice/session-3.scope"}, owner{}},
+		"a user service manager":    {[]string{"0::/user.slice/user-1000.slice/user@1000.service/app.slice/kafka.service"}, owner{}},
 	} {
 		program, container := containerFromCgroups(tt.groups)
 		if diff := cmp.Diff(tt.want, owner{unitFromCgroups(tt.groups), program, container}); diff != "" {

@@ -42,14 +42,14 @@ func TestParseUnit_ReadsSystemctlShow(t *testing.T) {
 		t.Error(diff)
 	}
 	if got.heapBytes == nil || *got.heapBytes != 400<<20 || got.stopTimeout == nil || *got.stopTimeout != 90000 {
-		t.Errorf("heap %v, stop limit %v", got.heapBytes, got.stopTimeout)
+		t.Errorf("heap %v, stop timeout %v", got.heapBytes, got.stopTimeout)
 	}
 	if strings.Contains(fmt.Sprintf("%+v", got), "hunter2") {
 		t.Error("the unit's environment was kept")
 	}
 	for _, malformed := range []string{"", "UnitFileState=enabled\n", "LoadState=loaded\nTimeoutStopUSec=soon\n", "<html>"} {
 		if _, err := parseUnit(malformed); err == nil {
-			t.Errorf("%q is an answer", malformed)
+			t.Errorf("malformed output %q was accepted", malformed)
 		}
 	}
 }
@@ -80,19 +80,19 @@ func TestParseContainer_ReadsDockerInspect(t *testing.T) {
 		t.Error(diff)
 	}
 	if got.stopTimeout == nil || *got.stopTimeout != 10_000 {
-		t.Errorf("stop limit %v, want docker's ten seconds", got.stopTimeout)
+		t.Errorf("stop timeout %v, want Docker's default of ten seconds", got.stopTimeout)
 	}
 	if long, err := parseContainer(`{"StopTimeout":300,"Running":true}`); err != nil || *long.stopTimeout != 300_000 {
-		t.Errorf("stop limit %v, %v", long.stopTimeout, err)
+		t.Errorf("stop timeout %v, %v", long.stopTimeout, err)
 	}
 	for _, fields := range []string{`"Network":"host"`, `"Network":"default","Ports":{"9093/tcp":[{"HostIp":"","HostPort":"9093"}]}`} {
 		if c, err := parseContainer(`{"Running":true,` + fields + `}`); err != nil || c.Container.OwnAddress {
-			t.Errorf("%s: an address of its own, %v", fields, err)
+			t.Errorf("%s: want a container without its own address, error %v", fields, err)
 		}
 	}
 	for _, malformed := range []string{"", "{}", `{"Running":"yes"}`, "Error: No such object: kafka-1"} {
 		if _, err := parseContainer(malformed); err == nil {
-			t.Errorf("%q is an answer", malformed)
+			t.Errorf("malformed output %q was accepted", malformed)
 		}
 	}
 }
@@ -123,9 +123,9 @@ func TestManager_GetsStopTimeoutWithOneQuery(t *testing.T) {
 		{"a unit that only the stop command names", "systemctl", brokerUnit, "/opt/start-kafka", "systemctl stop kafka", "90000"},
 		{"a unit that is stopped by something else", "systemctl", brokerUnit, "systemctl start kafka", "/opt/stop-kafka", "unknown"},
 		{"a container", "docker", container, "docker start k", "docker stop k", "10000"},
-		{"a container with time", "docker", container, "docker start k", "docker stop --time=300 k", "300000"},
-		{"a container with time in two words", "docker", container, "docker start k", "docker stop -t 60 k", "60000"},
-		{"a container that is waited for", "docker", container, "docker start k", "docker stop -t=-1 k", "none"},
+		{"a container with --time", "docker", container, "docker start k", "docker stop --time=300 k", "300000"},
+		{"a container with -t and a separate value", "docker", container, "docker start k", "docker stop -t 60 k", "60000"},
+		{"a container with an unlimited timeout", "docker", container, "docker start k", "docker stop -t=-1 k", "none"},
 		{"a script", "systemctl", brokerUnit, "/opt/start-kafka", "/opt/stop-kafka", "unknown"},
 	} {
 		n, calls := nodeWithFakeManager(t, c.program, c.answer, c.start, c.stop)
@@ -139,11 +139,11 @@ func TestManager_GetsStopTimeoutWithOneQuery(t *testing.T) {
 			limit = fmt.Sprint(*ms)
 		}
 		if limit != c.limit {
-			t.Errorf("%s: stop limit %s, want %s (%s)", c.name, limit, c.limit, out.Managed.Cause())
+			t.Errorf("%s: stop timeout %s, want %s (%s)", c.name, limit, c.limit, out.Managed.Cause())
 		}
 		text, _ := os.ReadFile(calls)
 		if _, managed := findings.ManagerOf(n); managed != (strings.Count(string(text), "\n") == 1) {
-			t.Errorf("%s: asked %q", c.name, text)
+			t.Errorf("%s: unexpected service manager calls %q", c.name, text)
 		}
 	}
 }
@@ -154,7 +154,7 @@ func TestStaysOff_ReportsDisabledUnit(t *testing.T) {
 	for _, c := range []struct{ name, answer, want string }{
 		{"enabled", brokerUnit, ""},
 		{"never enabled", disabled, "enable kafka"},
-		{"no answer", "", "unknown"},
+		{"no response", "", "unknown"},
 	} {
 		for _, start := range []string{"systemctl start kafka", "sudo systemctl start kafka"} {
 			n, _ := nodeWithFakeManager(t, "systemctl", c.answer, start, "systemctl stop kafka")

@@ -15,23 +15,23 @@ func TestNormalizeProperties_MasksOnlyIrrelevantValues(t *testing.T) {
 		return normalizeProperties(broker(id), []byte(strings.NewReplacer(changes...).Replace(file))) == normalizeProperties(broker(1), []byte(file))
 	}
 	if !equivalent(2, "id=1", "id=2", "=a", "=b", "b1", "b2", "9092", "19092", "9093", "19093", "/data/1", "/srv/x") {
-		t.Error("the file of another broker is another one for Kafka")
+		t.Error("files that differ only in node-specific values are not equivalent")
 	}
 	for name, changes := range map[string][]string{
-		"another node's id":      {"id=1", "id=2"},
-		"two listeners, a port":  {"9093", "9092"},
-		"a port that is none":    {"9093", "909300"},
-		"a host that is none":    {"b1.example.com", "0.0.0.0"},
-		"no host":                {"b1.example.com", ""},
-		"one folder":             {",/data/2", ""},
-		"no folder":              {"/data/1,/data/2", ""},
-		"a name that Kafka uses": {"A://", "C://"},
+		"another node's id":         {"id=1", "id=2"},
+		"a duplicate listener port": {"9093", "9092"},
+		"an invalid port":           {"9093", "909300"},
+		"a wildcard host":           {"b1.example.com", "0.0.0.0"},
+		"an empty host":             {"b1.example.com", ""},
+		"a single log directory":    {",/data/2", ""},
+		"an empty log.dirs":         {"/data/1,/data/2", ""},
+		"a different listener name": {"A://", "C://"},
 	} {
 		if equivalent(1, changes...) {
-			t.Errorf("%s makes no difference", name)
+			t.Errorf("%s does not change the normalized file", name)
 		}
 	}
 	if equivalent(1001, "id=1", "id=1001") {
-		t.Error("an id above reserved.broker.max.id makes no difference")
+		t.Error("an ID above reserved.broker.max.id does not change the normalized file")
 	}
 }

@@ -51,12 +51,12 @@ func TestStopCommand_DetectsKillByName(t *testing.T) {
 		stop := strings.ReplaceAll(command, "D/", dir+"/")
 		l := looker{machine: remote.NewLocal(), node: config.Node{Commands: config.Commands{Stop: strings.Fields(stop)}}}
 		if got := describeStopScope(l.sweep(t.Context(), findings.Managed{})); got != want {
-			t.Errorf("the stop command %q ends %s, want %s", command, got, want)
+			t.Errorf("the stop command %q stops %s, want %s", command, got, want)
 		}
 		l.node.Commands = config.Commands{Start: []string{"systemctl", "start", "kafka"}, Stop: []string{"systemctl", "stop", "kafka"}}
 		found := l.sweep(t.Context(), findings.Managed{Unit: &findings.Unit{Stops: []string{"/bin/true", stop}}})
 		if got := describeStopScope(found); got != want || found != nil && !found.InUnit {
-			t.Errorf("ExecStop=%s ends %s, want %s", command, got, want)
+			t.Errorf("ExecStop=%s stops %s, want %s", command, got, want)
 		}
 	}
 }

@@ -94,20 +94,20 @@ func TestValidation_RunsOncePerEquivalentFile(t *testing.T) {
 	for range 2 { // the second run uses the cache
 		readings(t.Context(), &s, &cache, now)
 		if got := summarizeValidations(s); got != "" {
-			t.Errorf("sound files: %s", got)
+			t.Errorf("valid files: %s", got)
 		}
 		for _, n := range s.Migration.Nodes {
 			if len(s.Readings[n.ID]) != 2 {
-				t.Errorf("%s has %d files to come, want 2", n.Name(), len(s.Readings[n.ID]))
+				t.Errorf("%s has %d planned files, want 2", n.Name(), len(s.Readings[n.ID]))
 			}
 		}
 	}
 	files := readIfExists(t, java+".files")
 	if n := strings.Count(files, "--\n"); n != 4 {
-		t.Errorf("%d readings, want one for brokers and controllers in each mode:\n%s", n, files)
+		t.Errorf("%d validations, want one per role and mode:\n%s", n, files)
 	}
 	if strings.Contains(files+readIfExists(t, java+".arguments"), "hunter2") {
-		t.Error("a password was given to the tool")
+		t.Error("a password was passed to the tool")
 	}
 }
 
@@ -117,10 +117,10 @@ func TestValidation_ChecksCurrentFiles(t *testing.T) {
 		more map[int32]string
 		want string
 	}{
-		"a line of the file":        {map[int32]string{2: "log.retention.ms=0\n"}, "2 : " + rule},
-		"a class that is missing":   {map[int32]string{3: "principal.builder.class=com.acme.Builder\n"}, "3 : Invalid value com.acme.Builder for configuration principal.builder.class: Class com.acme.Builder could not be found."},
-		"what stands elsewhere":     {map[int32]string{1: "log.retention.ms=${env:KEEP}\n"}, "1 zk-migrating: ? it has placeholders in configs other than secrets"},
-		"a password from elsewhere": {map[int32]string{1: "ssl.keystore.password=${vault:a:b}\nconfig.providers=vault\n"}, ""},
+		"invalid value":                   {map[int32]string{2: "log.retention.ms=0\n"}, "2 : " + rule},
+		"missing class":                   {map[int32]string{3: "principal.builder.class=com.acme.Builder\n"}, "3 : Invalid value com.acme.Builder for configuration principal.builder.class: Class com.acme.Builder could not be found."},
+		"placeholder in a regular config": {map[int32]string{1: "log.retention.ms=${env:KEEP}\n"}, "1 zk-migrating: ? it has placeholders in configs other than secrets"},
+		"placeholder in a password":       {map[int32]string{1: "ssl.keystore.password=${vault:a:b}\nconfig.providers=vault\n"}, ""},
 	} {
 		s, _ := newValidationSurvey(t, c.more)
 		readings(t.Context(), &s, nil, time.Unix(1000, 0))
@@ -141,7 +141,7 @@ func TestValidation_ChecksPlannedFiles(t *testing.T) {
 		t.Errorf("broker 2: %q", got)
 	}
 	if !strings.Contains(got, "\n3002 kraft-migrating: ? Invalid value com.acme.Builder") {
-		t.Errorf("a class that only the controller's machine may have is refused: %q", got)
+		t.Errorf("want an unknown result for a class that may exist only on the controller's host: %q", got)
 	}
 }
 
@@ -159,18 +159,18 @@ func TestValidation_ToolFailureIsUnknown(t *testing.T) {
 		t.Errorf("%s", got)
 	}
 	if n := strings.Count(readIfExists(t, java+".files"), "x"); n != 2 {
-		t.Errorf("asked %d times, want once for brokers and once for controllers", n)
+		t.Errorf("the tool ran %d times, want once for brokers and once for controllers", n)
 	}
 	readings(t.Context(), &s, &cache, now.Add(intervalWhenClear))
 	if n := strings.Count(readIfExists(t, java+".files"), "x"); n != 4 {
-		t.Errorf("asked %d times after an hour, want 4", n)
+		t.Errorf("the tool ran %d times after an hour, want 4", n)
 	}
 	for id := range s.Machines {
 		s.Machines[id] = findings.Machine{}
 	}
 	readings(t.Context(), &s, &cache, now)
 	if len(s.Readings) != 0 {
-		t.Errorf("%d nodes were read without a process", len(s.Readings))
+		t.Errorf("%d nodes were validated without a running process", len(s.Readings))
 	}
 }
 

@@ -35,7 +35,7 @@ func startAdvancingBroker(t *testing.T, records int64) config.Kafka {
 }
 
 func TestObserve_QueriesBrokersAfterFirstRoundTimesOut(t *testing.T) {
-	for name, records := range map[string]int64{"the quorum works out of reach": 1, "it stands still": 0} {
+	for name, records := range map[string]int64{"quorum is unreachable but working": 1, "quorum is stalled": 0} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			hung, err := net.Listen("tcp", "127.0.0.1:0")

@@ -19,10 +19,10 @@ func TestReadNewestBroker_FindsNewestLog(t *testing.T) {
 		file string
 		want int32
 	}{
-		"of equals the controller's":         {[]kraftlogtest.Log{old, old}, "", 0},
-		"a later epoch beats the longest":    {[]kraftlogtest.Log{old, old.Topic("c").Topic("d"), old.Elect(2)}, "", 2},
-		"the epoch of a wipe does not":       {[]kraftlogtest.Log{empty, empty, old, old.Topic("c")}, "", 3},
-		"left by a migration that went back": {[]kraftlogtest.Log{empty, old.Elect(20)}, "zookeeper.connect=z1:2181", 0},
+		"the controller wins a tie":                  {[]kraftlogtest.Log{old, old}, "", 0},
+		"a later epoch wins over a longer log":       {[]kraftlogtest.Log{old, old.Topic("c").Topic("d"), old.Elect(2)}, "", 2},
+		"the epoch of a wiped log is ignored":        {[]kraftlogtest.Log{empty, empty, old, old.Topic("c")}, "", 3},
+		"a log from a reverted migration is ignored": {[]kraftlogtest.Log{empty, old.Elect(20)}, "zookeeper.connect=z1:2181", 0},
 	} {
 		var s recovery.Survey
 		for id, log := range c.logs {
@@ -43,7 +43,7 @@ func TestReadNewestBroker_FindsNewestLog(t *testing.T) {
 		}
 		readNewestBroker(t.Context(), s)
 		if newest, found := s.Newest(); !found || newest.ID != c.want {
-			t.Errorf("%s: that of node %d (found: %t), want %d", name, newest.ID, found, c.want)
+			t.Errorf("%s: newest log is on node %d (found: %t), want %d", name, newest.ID, found, c.want)
 		}
 	}
 }

@@ -97,37 +97,37 @@ func TestRecover_TwoOfFourVotersLost(t *testing.T) {
 		change func(*fixture)
 		want   string
 	}{
-		"as it is":                 {func(*fixture) {}, `"sentences":\["3 is off and stays off","4 is off and stays off"\]`},
-		"a longer log":             {func(s *fixture) { s.setLog(2, longer) }, "start controller 2 alone"},
-		"a later epoch beats that": {func(s *fixture) { s.setLog(1, longer); s.setLog(2, baseLog().Elect(2)) }, "start controller 2 alone"},
-		"a heard epoch does not":   {func(s *fixture) { s.setLog(2, longer); s.node(1).Folder.Heard = 1_999_999 }, "controller 2 the only voter, at epoch 3000000"},
-		"a broker is ahead":        {func(s *fixture) { s.setLog(broker, longer) }, "give controller 1 the metadata log of broker 99"},
-		"a lost disk can be read":  {func(s *fixture) { s.setLog(3, longer); s.opts.Lost = []int32{3} }, "the metadata log of controller 3"},
-		"a broker applied more":    {func(s *fixture) { s.Floors = []Floor{{9, "broker 7"}} }, `"lose at least 7 metadata records"`},
-		"watch saw more":           {func(s *fixture) { s.Seen = &Seen{Epoch: 1, HighWatermark: 5} }, `"lose at least 3 metadata records"`},
-		"watch saw more before a wipe": {func(s *fixture) {
+		"baseline":                             {func(*fixture) {}, `"sentences":\["3 is off and stays off","4 is off and stays off"\]`},
+		"a longer log":                         {func(s *fixture) { s.setLog(2, longer) }, "start controller 2 alone"},
+		"a later epoch wins over a longer log": {func(s *fixture) { s.setLog(1, longer); s.setLog(2, baseLog().Elect(2)) }, "start controller 2 alone"},
+		"a quorum-state epoch does not win":    {func(s *fixture) { s.setLog(2, longer); s.node(1).Folder.Heard = 1_999_999 }, "controller 2 the only voter, at epoch 3000000"},
+		"a broker is ahead":                    {func(s *fixture) { s.setLog(broker, longer) }, "give controller 1 the metadata log of broker 99"},
+		"a lost disk can be read":              {func(s *fixture) { s.setLog(3, longer); s.opts.Lost = []int32{3} }, "the metadata log of controller 3"},
+		"a broker applied more":                {func(s *fixture) { s.Floors = []Floor{{9, "broker 7"}} }, `"lose at least 7 metadata records"`},
+		"watch saw a higher offset":            {func(s *fixture) { s.Seen = &Seen{Epoch: 1, HighWatermark: 5} }, `"lose at least 3 metadata records"`},
+		"watch saw a higher offset before a wipe": {func(s *fixture) {
 			s.Seen = &Seen{Epoch: 1, HighWatermark: 1, BeforeCut: &Seen{Epoch: 1, HighWatermark: 5}}
 		}, `"lose at least 3 metadata records"`},
-		"a fork is named":                     {func(s *fixture) { s.setLog(broker, longer); s.setLog(2, baseLog().Elect(2)) }, `"node":99.*"topic a `},
+		"a diverged log is reported":          {func(s *fixture) { s.setLog(broker, longer); s.setLog(2, baseLog().Elect(2)) }, `"node":99.*"topic a `},
 		"a stopped broker's file comes first": {func(s *fixture) { s.addNode(100, cluster.Broker) }, "update the properties file of broker 100.*restart broker 99"},
-		"no broker answers":                   {func(*fixture) {}, "NO KRaft BROKER RESPONDED"},
-		"a survivor's log is cut":             {func(s *fixture) { s.node(2).Folder.Log.Cut = &kraftlog.Cut{} }, `"lose an unknown number`},
+		"no broker responds":                  {func(*fixture) {}, "NO KRaft BROKER RESPONDED"},
+		"a survivor's log is truncated":       {func(s *fixture) { s.node(2).Folder.Log.Cut = &kraftlog.Cut{} }, `"lose an unknown number`},
 		"voters had just changed": {func(s *fixture) {
 			s.setLog(1, baseLog().Voters(1, 3, 4).Voters(1, 2, 3, 4))
 		}, `"lose an unknown number`},
 		"logs from before a recovery": {func(s *fixture) { s.setLog(3, baseLog()); s.setLog(broker, baseLog().Elect(2_000_001)) }, "the metadata log of broker 99"},
-		"a broker out of reach":       {func(s *fixture) { s.node(broker).Unread = "no route" }, "runs with controller.quorum.voters=1@c1:9093,2@c2:9093,5@c5:9093"},
+		"an unreachable broker":       {func(s *fixture) { s.node(broker).Unread = "no route" }, "runs with controller.quorum.voters=1@c1:9093,2@c2:9093,5@c5:9093"},
 
-		"a lost port takes connections": {func(s *fixture) { s.Observation.Controllers[2].Reach = quorum.Hung }, "^refused.*answers"},
-		"a lost process is running":     {func(s *fixture) { s.node(4).Running = true }, "^refused.*process is running"},
-		"only stopped":                  {func(s *fixture) { s.setLog(3, baseLog()) }, "^refused.*not lost"},
-		"a leader":                      {func(s *fixture) { s.electLeader(1, 1) }, "^refused.*is the leader"},
-		"a witness":                     {func(s *fixture) { s.Observation.Witnesses = []int32{7} }, "^refused.*receives new metadata"},
-		"two writers in an epoch":       {func(s *fixture) { s.setLog(1, longer); s.setLog(2, baseLog().Topic("z")) }, "^refused.*different metadata records"},
-		"another cluster's folder":      {func(s *fixture) { s.node(5).Folder.ClusterID = "theirs" }, "^refused.*theirs"},
-		"the obvious edit":              {func(s *fixture) { s.node(1).Folder.Listed = []int32{1, 2, 7, 8} }, "^refused.*restore the previous list"},
-		"dynamic on 3.9":                {func(s *fixture) { s.opts.Dynamic = true }, "^refused.*4.1"},
-		"a mistyped id":                 {func(s *fixture) { s.opts.Lost = []int32{broker} }, "^refused.*not a controller"},
+		"a lost voter accepts connections": {func(s *fixture) { s.Observation.Controllers[2].Reach = quorum.Hung }, "^refused.*answers"},
+		"a lost voter is running":          {func(s *fixture) { s.node(4).Running = true }, "^refused.*process is running"},
+		"a voter is only stopped":          {func(s *fixture) { s.setLog(3, baseLog()) }, "^refused.*not lost"},
+		"a leader exists":                  {func(s *fixture) { s.electLeader(1, 1) }, "^refused.*is the leader"},
+		"a broker receives metadata":       {func(s *fixture) { s.Observation.Witnesses = []int32{7} }, "^refused.*receives new metadata"},
+		"two writers in an epoch":          {func(s *fixture) { s.setLog(1, longer); s.setLog(2, baseLog().Topic("z")) }, "^refused.*different metadata records"},
+		"another cluster's directory":      {func(s *fixture) { s.node(5).Folder.ClusterID = "theirs" }, "^refused.*theirs"},
+		"manually edited voter list":       {func(s *fixture) { s.node(1).Folder.Listed = []int32{1, 2, 7, 8} }, "^refused.*restore the previous list"},
+		"dynamic on 3.9":                   {func(s *fixture) { s.opts.Dynamic = true }, "^refused.*4.1"},
+		"a mistyped id":                    {func(s *fixture) { s.opts.Lost = []int32{broker} }, "^refused.*not a controller"},
 	} {
 		s := newFixture(t, 4, 2, 1)
 		c.change(s)
@@ -175,10 +175,10 @@ func TestRecover_DigestDependsOnLogNotElections(t *testing.T) {
 	digest := func() string { p, _ := Recover(s.Survey, Options{}); return p.Digest }
 	first := digest()
 	if s.node(1).Folder.Heard = 400; digest() != first {
-		t.Error("an election voids the approval")
+		t.Error("an election changed the digest")
 	}
 	if s.setLog(1, baseLog().Topic("more")); digest() == first {
-		t.Error("another log has the same digest")
+		t.Error("plans for different logs have the same digest")
 	}
 }
 
@@ -207,7 +207,7 @@ func TestReturn_PlansAndRefusals(t *testing.T) {
 	s = newFixture(t, 3, 2, 0)
 	s.electLeader(1, 1, 2, 3)
 	if got := s.renderPlan(Return); strings.Contains(got, `"kind":"stop"`) || strings.Contains(got, `"kind":"restart"`) || !strings.Contains(got, "start controller 3") {
-		t.Errorf("a new disk needs no restart of another node: %s", got)
+		t.Errorf("replacing a disk must not restart other nodes: %s", got)
 	}
 	s.setLog(3, baseLog().Elect(2_000_001))
 	assertPlan(s, "^refused.*later recovery")
@@ -232,8 +232,8 @@ func TestCheckSafeToStop_RequiresEnoughLiveReplicas(t *testing.T) {
 		"one out of sync":          {all[:2], map[string]int{"t": 2}, true, false},
 		"one dead, and not fenced": {all, map[string]int{"t": 2}, false, false},
 		"one dead, and not needed": {all[:2], map[string]int{"t": 1}, false, true},
-		"the last one":             {all[:1], map[string]int{"t": 1}, true, false},
-		"the need is unknown":      {all, nil, true, false},
+		"last in-sync replica":     {all[:1], map[string]int{"t": 1}, true, false},
+		"minimum ISR is unknown":   {all, nil, true, false},
 	} {
 		if err := CheckSafeToStop(1, []facts.Partition{{Topic: "t", Replicas: all, ISR: c.isr}}, c.minISR, map[int32]bool{1: true, 2: true, 3: c.thirdAlive}); (err == nil) != c.wantSafe {
 			t.Errorf("%s: %v", name, err)

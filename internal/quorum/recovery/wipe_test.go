@@ -19,15 +19,15 @@ func TestPlan_NeverUsesAWipedLog(t *testing.T) {
 		build  func(Survey, Options) (Plan, error)
 		want   string
 	}{
-		"they lead":               {func(s *fixture) { s.electLeader(7, 2, 3, 1) }, Return, "^refused.*without the topics that controller 1 has"},
-		"one still runs":          {func(s *fixture) { s.node(3).Running = true }, Recover, "^refused.*started again from empty"},
-		"they are stopped":        {func(*fixture) {}, Recover, "start controller 1 alone"},
-		"their records are lost":  {func(*fixture) {}, Recover, `"lose the 3 metadata records since the wipe"`},
-		"their topics are named":  {func(*fixture) {}, Recover, `"changes":\["topic since `},
-		"the survivor followed":   {func(s *fixture) { s.setLog(1, empty); s.setLog(broker, baseLog()) }, Recover, "the metadata log of broker 99"},
-		"and kept its beginning":  {func(s *fixture) { s.setLog(1, followed); s.setLog(broker, baseLog()) }, Recover, "the metadata log of broker 99"},
-		"only a clock is wrong":   {func(s *fixture) { s.setLog(1, kraftlogtest.Log{}.Elect(2).Topic("since")) }, Recover, "^refused.*not lost"},
-		"the older has no topics": {func(s *fixture) { s.setLog(1, kraftlogtest.Log{}.Elect(2)) }, Recover, "^refused.*not lost"},
+		"a wiped voter is the leader":              {func(s *fixture) { s.electLeader(7, 2, 3, 1) }, Return, "^refused.*without the topics that controller 1 has"},
+		"a wiped voter is still running":           {func(s *fixture) { s.node(3).Running = true }, Recover, "^refused.*started again from empty"},
+		"wiped voters are stopped":                 {func(*fixture) {}, Recover, "start controller 1 alone"},
+		"metadata records since the wipe are lost": {func(*fixture) {}, Recover, `"lose the 3 metadata records since the wipe"`},
+		"topics since the wipe are listed":         {func(*fixture) {}, Recover, `"changes":\["topic since `},
+		"the survivor replicated the wiped log":    {func(s *fixture) { s.setLog(1, empty); s.setLog(broker, baseLog()) }, Recover, "the metadata log of broker 99"},
+		"the survivor kept only its log start":     {func(s *fixture) { s.setLog(1, followed); s.setLog(broker, baseLog()) }, Recover, "the metadata log of broker 99"},
+		"only a clock is wrong":                    {func(s *fixture) { s.setLog(1, kraftlogtest.Log{}.Elect(2).Topic("since")) }, Recover, "^refused.*not lost"},
+		"the older log has no topics":              {func(s *fixture) { s.setLog(1, kraftlogtest.Log{}.Elect(2)) }, Recover, "^refused.*not lost"},
 	} {
 		s := newFixture(t, 3, 1, 0)
 		s.setLog(2, empty)

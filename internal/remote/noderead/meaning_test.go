@@ -9,15 +9,15 @@ func TestLines_ExplainEveryProblemKind(t *testing.T) {
 	for _, l := range Lines() {
 		explained[l.Kind] = true
 		if e, ok := Parse([]byte(stamp + l.Text + " (x.Y)")); !ok || e.Kind != l.Kind {
-			t.Errorf("%q is taken for %q (%v), not for %q", l.Text, e.Kind, ok, l.Kind)
+			t.Errorf("%q was parsed as %q (%v), want %q", l.Text, e.Kind, ok, l.Kind)
 		}
 		if l.Means == "" || l.Do == "" {
-			t.Errorf("%q says nothing", l.Text)
+			t.Errorf("%q is missing an explanation or a remedy", l.Text)
 		}
 	}
 	for _, r := range rules {
 		if r.severity != Normal && !explained[r.kind] {
-			t.Errorf("nothing explains %s", r.kind)
+			t.Errorf("no explanation for %s", r.kind)
 		}
 	}
 }

@@ -26,8 +26,8 @@ func TestReadKey_ExplainsWrongFileType(t *testing.T) {
 	for name, tt := range map[string]struct{ text, want string }{
 		"saved on Windows":   {"\ufeff" + strings.ReplaceAll(string(key), "\n", "\r\n"), ""},
 		"empty":              {" \r\n", "it is empty"},
-		"PuTTY's":            {"PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n", "a PuTTY key: export it as an OpenSSH key"},
-		"the public half":    {string(public), "a public key"},
+		"PuTTY key":          {"PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n", "a PuTTY key: export it as an OpenSSH key"},
+		"public key":         {string(public), "a public key"},
 		"public, for TLS":    {"-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----\n", "a public key"},
 		"public, RFC 4716":   {"---- BEGIN SSH2 PUBLIC KEY ----\nAAAA\n---- END SSH2 PUBLIC KEY ----\n", "a public key"},
 		"a certificate":      {"-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n", "a TLS certificate"},
@@ -58,6 +58,6 @@ func TestKnownHosts_ReportsUnreadableEncoding(t *testing.T) {
 	says(t, err, "the SSH host key is unknown", w.KnownHosts+" was saved with a byte order mark")
 	write(t, w.KnownHosts, strings.ReplaceAll(string(known), "\n", "\r\n"))
 	if _, err := try(t, newPool(t), w, "true"); err != nil {
-		t.Errorf("with Windows line ends: %v", err)
+		t.Errorf("with Windows line endings: %v", err)
 	}
 }

@@ -20,7 +20,7 @@ func TestAuthenticate_TokenMatchesOnlyItsOwner(t *testing.T) {
 	_, secret, _ := strings.Cut(token.Reveal(), ".com.")
 	for _, wrong := range []string{"", ".", "bob." + secret, "." + secret, secret, token.Reveal() + "x"} {
 		if got, ok := r.Authenticate(wrong); ok {
-			t.Errorf("%q counts as %s", wrong, got.Name)
+			t.Errorf("%q authenticated as %s", wrong, got.Name)
 		}
 	}
 }

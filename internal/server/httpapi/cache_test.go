@@ -60,7 +60,7 @@ func TestResponseCache_IsPerUserAndCurrent(t *testing.T) {
 	m.publish(func(now *status.Status) { now.Story.Headline = "something newer" })
 	for _, read := range []string{"/", "/fragment", path} {
 		if !strings.Contains(getGzipped(t, s, read, tokens[config.Viewer]), "something newer") {
-			t.Errorf("%s is old", read)
+			t.Errorf("%s is stale", read)
 		}
 	}
 }

@@ -31,6 +31,6 @@ func TestMetrics_ExportSeriesUsedByAlerts(t *testing.T) {
 	}
 	m.publish(func(s *status.Status) { s.Revert.Unknown = true })
 	if got := get(server, "/metrics").Body.String(); strings.Contains(got, "\nmigrator_way_back_open") {
-		t.Error("a way back that is not known has a sample")
+		t.Error("the revert metric has a sample although its value is unknown")
 	}
 }

@@ -48,7 +48,7 @@ func TestPages_RenderAndEscapeUntrustedText(t *testing.T) {
 	}
 	for _, c := range m.commands() {
 		if c.Verb != orchestrate.Revert || c.Digest != "" || c.Confirm != "" {
-			t.Errorf("opening the pages gave the command %+v", c)
+			t.Errorf("opening the pages sent the command %+v", c)
 		}
 	}
 	for path, code := range map[string]int{"/node?id=77": http.StatusNotFound, "/node?id=x": http.StatusBadRequest, "/nodes?name=orders": http.StatusNotFound, "/back?to=hybrid": http.StatusBadRequest} {
@@ -74,7 +74,7 @@ func TestForm_RejectionIsShownOnItsPage(t *testing.T) {
 		t.Errorf("HTTP %d to %q", code, location)
 	}
 	if code, _, body := submit(s, "revert", url.Values{"page": {"https://elsewhere.example/"}, "digest": {"old"}}); code != http.StatusConflict || !strings.Contains(body, `id="regions"`) {
-		t.Errorf("a page that is none: HTTP %d:\n%s", code, body)
+		t.Errorf("invalid page: HTTP %d:\n%s", code, body)
 	}
 }
 
@@ -83,7 +83,7 @@ func TestNodePage_OffersOverrideForLostBroker(t *testing.T) {
 	m.now.Nodes = []status.Node{{ID: 2, Role: cluster.Broker, Running: &off}}
 	s := newServer(t, m, nil)
 	if w := get(s, "/node?id=2"); !strings.Contains(w.Body.String(), `name="accept" value="broker-2"`) {
-		t.Errorf("no way to give it up:\n%s", w.Body)
+		t.Errorf("the page offers no override for the lost broker:\n%s", w.Body)
 	}
 	m.do = func(orchestrate.Command) error {
 		return &orchestrate.Refusal{Code: "not-lost", Exit: 3, Message: "the cluster counts it as live"}
@@ -153,7 +153,7 @@ func TestRootPage_ListsMultipleClusters(t *testing.T) {
 		path   string
 		list   bool
 	}{
-		"several": {several, "/", true}, "several, one named": {several, "/?name=payments", false}, "a single one": {single, "/", false}, "a single one, all asked for": {single, "/all", true},
+		"several": {several, "/", true}, "several, one named": {several, "/?name=payments", false}, "single": {single, "/", false}, "single, list requested": {single, "/all", true},
 	} {
 		if w := get(row.server, row.path); w.Code != http.StatusOK || strings.Contains(w.Body.String(), list) != row.list {
 			t.Errorf("%s: HTTP %d:\n%s", name, w.Code, w.Body)

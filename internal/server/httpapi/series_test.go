@@ -30,7 +30,7 @@ func TestSeries_JSONFormat(t *testing.T) {
 		t.Errorf("HTTP %d\n got %s\nwant %s", w.Code, got, want)
 	}
 	if w := get(newServer(t, waiting(), nil), "/api/v1/migrations/nobody/series"); w.Code != http.StatusNotFound {
-		t.Errorf("of an unknown migration: HTTP %d", w.Code)
+		t.Errorf("unknown migration: HTTP %d", w.Code)
 	}
 }
 

@@ -142,7 +142,7 @@ func TestLogin_CommandsRunAsSessionUser(t *testing.T) {
 		t.Fatalf("ended at %s: HTTP %d\n%s", resp.Request.URL, resp.StatusCode, body)
 	}
 	if p.authQuery.Get("code_challenge_method") != "S256" || p.authQuery.Get("scope") != "openid profile email groups" || p.authQuery.Get("nonce") == "" || p.authQuery.Get("state") == "" {
-		t.Errorf("the provider was asked with %v", p.authQuery)
+		t.Errorf("unexpected authorization request %v", p.authQuery)
 	}
 	pause := func() int {
 		resp, err := c.Post(address+"/api/v1/migrations/payments/pause", "application/json", strings.NewReader(`{"actor":"eve"}`))
@@ -156,7 +156,7 @@ func TestLogin_CommandsRunAsSessionUser(t *testing.T) {
 		t.Errorf("a command: HTTP %d", code)
 	}
 	if got := m.commands(); len(got) != 1 || got[0].Actor != "ann@example.com" || got[0].Role != config.Approver || got[0].Verb != orchestrate.Pause {
-		t.Errorf("the machine was given %+v", got)
+		t.Errorf("the state machine received %+v", got)
 	}
 	resp, err := c.Post(address+"/logout", "", nil)
 	if err != nil {
@@ -174,12 +174,12 @@ func TestLogin_RejectsInvalidResponses(t *testing.T) {
 		status int
 		want   string
 	}{
-		"begun by another browser":      {func(p *provider) { p.corrupt = "state" }, http.StatusForbidden, "started in another browser"},
-		"an ID token of another login":  {func(p *provider) { p.corrupt = "nonce" }, http.StatusForbidden, "different login attempt"},
-		"an ID token for another":       {func(p *provider) { p.claims["aud"] = "wiki" }, http.StatusBadGateway, "ID token"},
-		"without a group that counts":   {func(p *provider) { p.claims["groups"] = "guests" }, http.StatusForbidden, "ann@example.com has no role: none of the values of the claim &#34;groups&#34; is listed in service.login.roles"},
-		"an address that nobody proved": {func(p *provider) { p.claims["email_verified"] = false }, http.StatusForbidden, "not verified"},
-		"a name of the service's own":   {func(p *provider) { p.claims["email"] = "migrator" }, http.StatusForbidden, "not a valid user name"},
+		"started in another browser":    {func(p *provider) { p.corrupt = "state" }, http.StatusForbidden, "started in another browser"},
+		"ID token from another login":   {func(p *provider) { p.corrupt = "nonce" }, http.StatusForbidden, "different login attempt"},
+		"ID token for another audience": {func(p *provider) { p.claims["aud"] = "wiki" }, http.StatusBadGateway, "ID token"},
+		"no group with a role":          {func(p *provider) { p.claims["groups"] = "guests" }, http.StatusForbidden, "ann@example.com has no role: none of the values of the claim &#34;groups&#34; is listed in service.login.roles"},
+		"unverified email address":      {func(p *provider) { p.claims["email_verified"] = false }, http.StatusForbidden, "not verified"},
+		"reserved user name":            {func(p *provider) { p.claims["email"] = "migrator" }, http.StatusForbidden, "not a valid user name"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := startProvider(t)
@@ -194,7 +194,7 @@ func TestLogin_RejectsInvalidResponses(t *testing.T) {
 			}
 			c.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 			if resp, _ := open(t, c, address); resp.StatusCode != http.StatusFound {
-				t.Errorf("afterwards the page answers %d", resp.StatusCode)
+				t.Errorf("after the failed login: HTTP %d, want a redirect", resp.StatusCode)
 			}
 		})
 	}
@@ -213,7 +213,7 @@ func TestLogin_PreventsOpenRedirect(t *testing.T) {
 	for to, want := range map[string]string{"/?name=payments": "/?name=payments", "//evil.example/": "/", "https://evil.example/": "/", "/\\evil.example": "/%5Cevil.example", "/plan?name=payments": "/plan?name=payments",
 		"////evil.example": "/", "javascript:alert(1)": "/", "/login?to=/": "/", "": "/"} {
 		if got := safeReturnPath(base64.RawURLEncoding.EncodeToString([]byte(to))); got != want {
-			t.Errorf("%q leads to %q, want %q", to, got, want)
+			t.Errorf("%q redirects to %q, want %q", to, got, want)
 		}
 	}
 }

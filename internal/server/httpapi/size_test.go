@@ -152,8 +152,8 @@ func BenchmarkTwoHundredPages(b *testing.B) {
 		name, stream string
 		machine      func(*stub) Machine
 	}{
-		{"made for each", "/api/v1/events", func(m *stub) Machine { return uncachedStub{m} }},
-		{"made once", "/api/v1/events?of=news", func(m *stub) Machine { return m }},
+		{"uncached", "/api/v1/events", func(m *stub) Machine { return uncachedStub{m} }},
+		{"cached", "/api/v1/events?of=news", func(m *stub) Machine { return m }},
 	} {
 		b.Run(variant.name, func(b *testing.B) {
 			m := &stub{now: status.Build(in)}

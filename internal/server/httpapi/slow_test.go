@@ -59,7 +59,7 @@ func TestEvents_StalledClientIsDroppedWithoutBlocking(t *testing.T) {
 		time.Sleep(writeLimit + time.Second)
 		synctest.Wait()
 		if readers() != 0 {
-			t.Error("the browser is still served")
+			t.Error("the stalled browser is still subscribed")
 		}
 		cancel()
 		if err := <-ended; err != nil {

@@ -61,7 +61,7 @@ func TestOpenAPI_ResponsesMatchSchemas(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := compileResponseSchema(t, s, "/api/v1/migrations/{name}", "default").Validate(refused); err != nil {
-		t.Errorf("a refusal: %v", err)
+		t.Errorf("error response: %v", err)
 	}
 }
 
@@ -81,7 +81,7 @@ func TestOpenAPI_DescribesEveryRoute(t *testing.T) {
 		path := pathParamPattern.ReplaceAllString(r.Path, "{$1}")
 		operation, ok := doc.Paths[path][strings.ToLower(r.Method)]
 		if !ok || !bytes.Contains(operation, []byte(`"summary":"`)) {
-			t.Errorf("%s %s is not described: make it a row of operations", r.Method, r.Path)
+			t.Errorf("%s %s is not described: add it to the operations table", r.Method, r.Path)
 		}
 	}
 }

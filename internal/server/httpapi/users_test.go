@@ -72,15 +72,15 @@ func TestViewer_IsReadOnly(t *testing.T) {
 		}
 	}
 	if len(m.commands()) > 0 {
-		t.Errorf("the machine was given %v", m.commands())
+		t.Errorf("the state machine received %v", m.commands())
 	}
 	for _, path := range []string{"/", "/plan"} {
 		if body := getPageAs(s, path, tokens[config.Viewer]); !strings.Contains(body, "payments") || strings.Contains(body, "<form") || !strings.Contains(body, "vera has the read-only role viewer. Commands require the role") {
-			t.Errorf("the viewer's page %s has buttons, or does not say why not:\n%s", path, body)
+			t.Errorf("the viewer's page %s has buttons or does not explain their absence:\n%s", path, body)
 		}
 	}
 	if body := getPageAs(s, "/plan", tokens[config.Operator]); !strings.Contains(body, "Approve and start") {
-		t.Error("an operator cannot approve load on the page")
+		t.Error("an operator cannot approve load on the dashboard")
 	}
 }
 
@@ -103,7 +103,7 @@ func TestUsers_InvalidTokensAreRejected(t *testing.T) {
 	s := newServer(t, waiting(), func(o *Options) { users(o); o.Token = config.Secret{} })
 	valid := tokens[config.Approver]
 	_, secret, _ := strings.Cut(valid, ".")
-	for name, token := range map[string]string{"another's name before it": "vera." + secret, "not a valid user name": secret, "an unknown name": "eve." + secret, "a part": valid[:len(valid)-1], "nothing": ""} {
+	for name, token := range map[string]string{"another user's name": "vera." + secret, "no user name": secret, "an unknown name": "eve." + secret, "truncated": valid[:len(valid)-1], "empty": ""} {
 		if w := post(s, advancePath, `{}`, bearer(token)); w.Code != http.StatusForbidden {
 			t.Errorf("%s: HTTP %d", name, w.Code)
 		}
@@ -189,14 +189,14 @@ func TestPages_HideUnauthorizedForms(t *testing.T) {
 		}
 		offered := strings.Contains(getAs(config.Approver), form)
 		if viewer := getAs(config.Viewer); strings.Contains(viewer, form) || offered && !strings.Contains(viewer, "vera has the read-only role viewer") {
-			t.Errorf("%s shows a viewer a button, or does not say why there is none", path)
+			t.Errorf("%s shows a button to a viewer or does not explain its absence", path)
 		}
 		needsApprover := path == "/back" || path == "/leave"
 		if operator := getAs(config.Operator); needsApprover && (!offered || strings.Contains(operator, form) || !strings.Contains(operator, "otto has the role operator")) {
 			t.Errorf("%s offers an approver a button: %t; an operator:\n%s", path, offered, operator)
 		}
 		if path == "/node" && !offered {
-			t.Error("/node does not offer to give up a dead broker: the test looks at nothing")
+			t.Error("/node offers no override for a lost broker, so its form was not tested")
 		}
 	}
 }

@@ -16,10 +16,10 @@ func TestWait_ReturnsOnStateOrTimeout(t *testing.T) {
 		reached bool
 		after   time.Duration
 	}{
-		"with the state":                {"?for=done,stopped&timeout=1m", true, 10 * time.Second},
-		"with the time":                 {"?for=done&timeout=30s", false, 30 * time.Second},
-		"at once, where it is there":    {"?for=working", true, 0},
-		"with a state that people want": {"", true, 10 * time.Second},
+		"state reached":        {"?for=done,stopped&timeout=1m", true, 10 * time.Second},
+		"timeout":              {"?for=done&timeout=30s", false, 30 * time.Second},
+		"already in the state": {"?for=working", true, 0},
+		"default states":       {"", true, 10 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -42,16 +42,16 @@ func TestEventsIn_Kinds(t *testing.T) {
 		s    status.Status
 		want string
 	}{
-		{"work goes on", newStatus(status.StoryWorking, nil), ""},
-		{"it waits and goes on by itself", newStatus(status.StoryWaiting, nil), ""},
-		{"a plan waits for a person", newStatus(status.StoryYourTurn, withOfferedPlan("load")), "your-turn"},
+		{"running", newStatus(status.StoryWorking, nil), ""},
+		{"waiting", newStatus(status.StoryWaiting, nil), ""},
+		{"a plan needs approval", newStatus(status.StoryYourTurn, withOfferedPlan("load")), "your-turn"},
 		{"a step is blocked", newStatus(status.StoryStopped, func(s *status.Status) { s.Blocked = &status.Reason{At: noon} }), "stopped"},
 		{"the soak started over", newStatus(status.StoryWorking, withSoakReset("no-restarts: broker 1", time.Minute)), "soak-restarted"},
 		{"the soak started over hours ago", newStatus(status.StoryWorking, withSoakReset("no-restarts: broker 1", 5*time.Hour)), ""},
 		{"past the point of no return", newStatus(status.StoryWorking, func(s *status.Status) { s.Revert = status.Revert{} }), "way-back-closed"},
-		{"a way back that would crash brokers", newStatus(status.StoryWorking, func(s *status.Status) { s.Revert.Safe = &no }), "way-back-closed"},
-		{"no way back before anything began", newStatus(status.StoryWorking, func(s *status.Status) { phase := cluster.Initial; s.Phase, s.Revert = &phase, status.Revert{} }), ""},
-		{"a way back that nobody can judge now", newStatus(status.StoryWorking, func(s *status.Status) { s.Revert = status.Revert{Unknown: true} }), ""},
+		{"a revert would crash brokers", newStatus(status.StoryWorking, func(s *status.Status) { s.Revert.Safe = &no }), "way-back-closed"},
+		{"nothing to revert before the migration starts", newStatus(status.StoryWorking, func(s *status.Status) { phase := cluster.Initial; s.Phase, s.Revert = &phase, status.Revert{} }), ""},
+		{"revert availability is unknown", newStatus(status.StoryWorking, func(s *status.Status) { s.Revert = status.Revert{Unknown: true} }), ""},
 		{"done", newStatus(status.StoryDone, func(s *status.Status) { s.RunStatus = status.Finished }), "finished"},
 		{"a service that has just started", newStatus(status.StoryLooking, func(s *status.Status) { s.ObservedAt, s.Revert = nil, status.Revert{} }), ""},
 	} {
@@ -62,7 +62,7 @@ func TestEventsIn_Kinds(t *testing.T) {
 				got = append(got, string(n.kind))
 			}
 			if strings.Join(got, " ") != tt.want {
-				t.Errorf("told %v, want %q", got, tt.want)
+				t.Errorf("events %v, want %q", got, tt.want)
 			}
 		})
 	}
@@ -102,13 +102,13 @@ func TestLedger_NotifiesOncePerOccurrence(t *testing.T) {
 		play []any
 		want []string
 	}{
-		{"a cause that stays, with other figures", []any{pending, time.Hour, counted, time.Hour}, []string{"your-turn a reason"}},
-		{"a cause that flickers", []any{pending, time.Minute, working, 30 * time.Second, pending, time.Hour}, []string{"your-turn a reason"}},
-		{"a cause that comes back", []any{pending, time.Minute, working, 2 * time.Minute, pending, time.Hour}, []string{"your-turn a reason", "your-turn a reason"}},
-		{"who approves at once", []any{pending, 5 * time.Second, working, time.Hour}, nil},
-		{"a retry that stops again at once", []any{blocked(noon), time.Minute, working, 5 * time.Second, blocked(noon.Add(time.Hour)), time.Minute}, []string{"stopped a reason", "stopped a reason"}},
-		{"a broker that goes down after the end", []any{finished, time.Minute, down, time.Hour, finished, time.Hour}, []string{"finished a reason", "your-turn broker 1"}},
-		{"an end that is found with a broker down", []any{down, time.Minute, finished, time.Minute}, []string{"your-turn broker 1", "finished a reason"}},
+		{"a persistent cause with a changed headline", []any{pending, time.Hour, counted, time.Hour}, []string{"your-turn a reason"}},
+		{"a flapping cause", []any{pending, time.Minute, working, 30 * time.Second, pending, time.Hour}, []string{"your-turn a reason"}},
+		{"a recurring cause", []any{pending, time.Minute, working, 2 * time.Minute, pending, time.Hour}, []string{"your-turn a reason", "your-turn a reason"}},
+		{"an immediate approval", []any{pending, 5 * time.Second, working, time.Hour}, nil},
+		{"a retry that is blocked again immediately", []any{blocked(noon), time.Minute, working, 5 * time.Second, blocked(noon.Add(time.Hour)), time.Minute}, []string{"stopped a reason", "stopped a reason"}},
+		{"a broker that goes down after the migration", []any{finished, time.Minute, down, time.Hour, finished, time.Hour}, []string{"finished a reason", "your-turn broker 1"}},
+		{"a migration that finishes with a broker down", []any{down, time.Minute, finished, time.Minute}, []string{"your-turn broker 1", "finished a reason"}},
 		{"a soak that starts over twice", []any{newStatus(status.StoryWorking, withSoakReset("no-restarts: broker 1 at 11:00", 0)), time.Minute,
 			newStatus(status.StoryWorking, withSoakReset("no-restarts: broker 1 at 11:01", time.Minute)), 10 * time.Minute,
 			newStatus(status.StoryWorking, withSoakReset("no-restarts: broker 1 at 11:01", time.Hour)), time.Hour,
@@ -116,7 +116,7 @@ func TestLedger_NotifiesOncePerOccurrence(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			if got := replayStatuses(&ledger{}, tt.play...); !slices.Equal(got, tt.want) {
-				t.Errorf("told %q, want %q", got, tt.want)
+				t.Errorf("sent %q, want %q", got, tt.want)
 			}
 		})
 	}
@@ -134,11 +134,11 @@ func TestLedger_RetriesWithBackoffForAnHour(t *testing.T) {
 	}
 	last := tries[len(tries)-1].Sub(noon)
 	if len(tries) < 10 || len(tries) > 25 || last < time.Hour || last > time.Hour+mostPause {
-		t.Errorf("%d tries, the last after %s", len(tries), last)
+		t.Errorf("%d attempts, the last after %s", len(tries), last)
 	}
 	for i := 2; i < len(tries); i++ {
 		if tries[i].Sub(tries[i-1]) < tries[i-1].Sub(tries[i-2]) {
-			t.Errorf("the pauses do not grow: %v", tries)
+			t.Errorf("the backoff decreased: %v", tries)
 		}
 	}
 }

@@ -75,12 +75,12 @@ func TestNotifier_DeliversOnceAcrossRetriesAndRestarts(t *testing.T) {
 		}
 		runNotifier(t, dir, pending, time.Hour, r)
 		if ids, got := p.received(); len(ids) != 3 || ids[0] != ids[2] || !slices.Equal(got, []string{"your-turn"}) {
-			t.Errorf("asked with the ids %v, got %v", ids, got)
+			t.Errorf("requests had IDs %v, delivered %v", ids, got)
 		}
 		runNotifier(t, dir, newStatus(status.StoryWorking, nil), 2*time.Minute, r)
 		runNotifier(t, dir, pending, time.Hour, r)
 		if _, got := p.received(); !slices.Equal(got, []string{"your-turn", "your-turn"}) {
-			t.Errorf("a cause that came back: %v", got)
+			t.Errorf("a recurring cause: %v", got)
 		}
 	})
 }
@@ -97,7 +97,7 @@ func TestNotifier_ToleratesCorruptStateFile(t *testing.T) {
 			}
 		})
 		if _, got := p.received(); !slices.Equal(got, []string{"stopped"}) {
-			t.Errorf("with %q it was told %v", broken, got)
+			t.Errorf("with state file %q, the receiver got %v", broken, got)
 		}
 	}
 }
@@ -122,6 +122,6 @@ func TestNotifier_HangingReceiverDoesNotBlockOthers(t *testing.T) {
 	cancel()
 	<-ended // returns immediately, although one receiver has not responded
 	if data, err := os.ReadFile(filepath.Join(dir, "told-payments.json")); err != nil || strings.Contains(string(data), "hung") {
-		t.Errorf("kept as told: %s, %v", data, err)
+		t.Errorf("recorded as delivered: %s, %v", data, err)
 	}
 }

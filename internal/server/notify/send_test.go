@@ -68,7 +68,7 @@ func TestWebhook_SendsSignedSummary(t *testing.T) {
 	a := newRecordingServer(t, http.StatusAccepted, "thank you")
 	response, err := sendAll(t, config.Receiver{Kind: config.Webhook, URL: a.URL, Secret: secretFile(t, "signing key")}, blockedMessage())
 	if err != nil || response != "HTTP 202 thank you" {
-		t.Errorf("answered %q, %v", response, err)
+		t.Errorf("response %q, %v", response, err)
 	}
 	var got Message
 	if err := json.Unmarshal(a.body, &got); err != nil {
@@ -136,18 +136,18 @@ func TestMail_UsesTLSAndPreventsHeaderInjection(t *testing.T) {
 		r := config.Receiver{Kind: config.Mail, Server: p.address, Security: security, From: "Migrator <migrator@example.org>", To: []string{"ops@example.org", "Night <night@example.org>"},
 			User: "migrator", Password: secretFile(t, "hunter2"), TLS: &config.TLS{CA: trusted}}
 		if response, err := sendAll(t, r, m); err != nil || !strings.Contains(response, "number 7") {
-			t.Fatalf("%s: answered %q, %v", security, response, err)
+			t.Fatalf("%s: response %q, %v", security, response, err)
 		}
 		messages := p.snapshot(&p.messages)
 		if len(messages) != 1 || len(p.snapshot(&p.to)) != 2 {
-			t.Fatalf("%s: %d letters to %v", security, len(messages), p.snapshot(&p.to))
+			t.Fatalf("%s: %d messages to %v", security, len(messages), p.snapshot(&p.to))
 		}
 		msg, err := mail.ReadMessage(strings.NewReader(messages[0]))
 		if err != nil {
 			t.Fatal(err)
 		}
 		if bcc := msg.Header.Get("Bcc"); bcc != "" || !strings.HasPrefix(msg.Header.Get("Subject"), "[migrator] payments: full Bcc: ") {
-			t.Errorf("%s: a node wrote a header:\n%s", security, messages[0])
+			t.Errorf("%s: node output injected a header:\n%s", security, messages[0])
 		}
 		if id := msg.Header.Get("Message-Id"); id != "<"+m.ID+"@example.org>" {
 			t.Errorf("id %q", id)
@@ -159,11 +159,11 @@ func TestMail_PlaintextRequiresOptIn(t *testing.T) {
 	p := startSMTPServer(t, nil, false)
 	r := config.Receiver{Kind: config.Mail, Server: p.address, Security: "starttls", From: "a@example.org", To: []string{"b@example.org"}}
 	if response, err := sendAll(t, r, blockedMessage()); err == nil {
-		t.Errorf("a server without STARTTLS took it: %q", response)
+		t.Errorf("the message was sent to a server without STARTTLS: %q", response)
 	}
 	r.Security = "none"
 	if _, err := sendAll(t, r, blockedMessage()); err != nil || len(p.snapshot(&p.messages)) != 1 {
-		t.Errorf("%d letters, %v", len(p.snapshot(&p.messages)), err)
+		t.Errorf("%d messages, %v", len(p.snapshot(&p.messages)), err)
 	}
 }
 

@@ -42,7 +42,7 @@ func TestService_NotifiesConfiguredReceivers(t *testing.T) {
 	go func() { ended <- s.Run(ctx, nil) }()
 	first := <-got
 	if first.Kind != notify.WayBackClosed || first.Migration != "whole" || first.Story.Headline == "" || first.Page == nil {
-		t.Errorf("told %+v", first)
+		t.Errorf("unexpected notification %+v", first)
 	}
 	cancel()
 	if err := <-ended; err != nil {

@@ -24,7 +24,7 @@ func TestSeries_PersistAcrossRestarts(t *testing.T) {
 			}
 		}
 		if starts != run {
-			t.Errorf("%d starts in life %d", starts, run)
+			t.Errorf("%d start marks after run %d", starts, run)
 		}
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
