@@ -27,7 +27,7 @@ func TestManual_CommandsParse(t *testing.T) {
 			}
 			lines, err := findInvocations(shellInput(kind, b.Text))
 			if err != nil && strings.Contains(b.Text, "migrator ") { // other blocks may be script fragments
-				t.Errorf("%s: a shell does not take this block: %v", p.At(b.Line), err)
+				t.Errorf("%s: invalid shell syntax in this block: %v", p.At(b.Line), err)
 			}
 			for _, args := range lines {
 				checked++
@@ -48,7 +48,7 @@ func TestManual_CommandsParse(t *testing.T) {
 		}
 	}
 	if checked < 50 {
-		t.Errorf("only %d command lines found: the test looks in the wrong place", checked)
+		t.Errorf("found only %d command lines: check the path to the manual", checked)
 	}
 }
 
@@ -141,7 +141,7 @@ func validateCommandLine(args []string, complete bool) error {
 		return nil
 	}
 	if !cmd.Runnable() {
-		return fmt.Errorf("needs one of its commands")
+		return fmt.Errorf("a subcommand is required")
 	}
 	if cmd.Args == nil {
 		return cobra.NoArgs(cmd, cmd.Flags().Args())

@@ -45,7 +45,7 @@ func TestNotifyTest_SendsEachKindAndPrintsResponses(t *testing.T) {
 			want = "not delivered: HTTP 403"
 		}
 		if !strings.Contains(out, string(kind)+" ") || !strings.Contains(out, want) {
-			t.Errorf("nothing of %s: %s in\n%s", kind, want, out)
+			t.Errorf("kind %s or result %s is missing from the output:\n%s", kind, want, out)
 		}
 	}
 	rejectedKind = ""

@@ -34,7 +34,7 @@ func TestInspect_RanksByLogAndDetectsFork(t *testing.T) {
 		}
 	}
 	if doc, err := inspectDirs(t.Context(), []string{late, rival}); err != nil || doc.Newest != "" {
-		t.Errorf("of two writers in one epoch, %q is the newest (%v)", doc.Newest, err)
+		t.Errorf("got %q as the newest log, want none with two writers in one epoch (%v)", doc.Newest, err)
 	}
 }
 

@@ -39,7 +39,7 @@ func TestChooseConfig_ReportsAmbiguousDefault(t *testing.T) {
 		cmd.SetErr(&stderr)
 		got, err := chooseConfig(cmd, row.flag, []string{local, system})
 		if got != row.want || !strings.HasPrefix(stderr.String(), row.wantStderr) || (row.wantStderr == "") != (stderr.Len() == 0) {
-			t.Errorf("%v, named %q: %q, said %q", row.existing, row.flag, got, stderr.String())
+			t.Errorf("files %v, flag %q: got %q, stderr %q", row.existing, row.flag, got, stderr.String())
 		}
 		if (err != nil) != (row.wantErr != "") || err != nil && !strings.Contains(err.Error(), row.wantErr) {
 			t.Errorf("%v: %v, want %q", row.existing, err, row.wantErr)
@@ -57,7 +57,7 @@ func TestPathFlags_ExpandTilde(t *testing.T) {
 				return
 			}
 			if err := f.Value.Set("~bob/x"); err == nil {
-				t.Errorf("%s --%s takes ~ for a name", c.CommandPath(), f.Name)
+				t.Errorf("%s --%s treats ~ as part of a file name", c.CommandPath(), f.Name)
 			}
 		})
 	})

@@ -14,8 +14,8 @@ func TestInit_OverwritesOnlyUnmodifiedTemplate(t *testing.T) {
 		name, existing string
 		want           error
 	}{
-		{"as installed", string(configTemplate), nil},
-		{"with a line of somebody's", string(configTemplate) + "# zk1 moves on Monday\n", fs.ErrExist},
+		{"unmodified template", string(configTemplate), nil},
+		{"edited template", string(configTemplate) + "# zk1 moves on Monday\n", fs.ErrExist},
 		{"empty", "", fs.ErrExist},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -31,7 +31,7 @@ func TestInit_OverwritesOnlyUnmodifiedTemplate(t *testing.T) {
 				want = c.existing
 			}
 			if got, err := os.ReadFile(path); err != nil || string(got) != want {
-				t.Errorf("it holds %q, %v, want %q", got, err, want)
+				t.Errorf("file contains %q, %v, want %q", got, err, want)
 			}
 		})
 	}

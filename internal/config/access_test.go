@@ -42,16 +42,16 @@ func TestAccess_NodeOverridesDefaultsPerKey(t *testing.T) {
 		common, own string
 		want        config.Access
 	}{
-		"nothing of its own":             {common, `null`, ssh("admin-0.example.com", 2222, "kafka")},
-		"an address":                     {common, `{address: 10.0.0.7}`, ssh("10.0.0.7", 0, "kafka")},
-		"an address with a port":         {common, `{address: "[fe80::1]:22"}`, ssh("fe80::1", 22, "kafka")},
-		"made of the host and the rack":  {common, `{address: "{rack}-{host}"}`, ssh("r1-b0.example.com", 0, "kafka")},
-		"a port beside the defaults'":    {common, `{port: 2022}`, ssh("admin-0.example.com", 2022, "kafka")},
-		"a port in place of the default": {`{kind: ssh, port: 22, user: kafka, key_file: /k, become: [sudo]}`, `{address: "a:2022"}`, ssh("a", 2022, "kafka")},
-		"a user, with the kind again":    {common, `{kind: ssh, user: root}`, ssh("admin-0.example.com", 2222, "root")},
-		"another kind takes nothing":     {common, `{kind: local}`, config.Access{Kind: "local"}},
-		"a folder of its own":            {`{kind: manual, files: /copies}`, `{files: /mine}`, config.Access{Kind: "manual", Files: "/mine"}},
-		"a folder of the defaults":       {`{kind: manual, files: /copies}`, `{kind: manual}`, config.Access{Kind: "manual", Files: "/copies/0"}},
+		"no override":                {common, `null`, ssh("admin-0.example.com", 2222, "kafka")},
+		"address":                    {common, `{address: 10.0.0.7}`, ssh("10.0.0.7", 0, "kafka")},
+		"address with a port":        {common, `{address: "[fe80::1]:22"}`, ssh("fe80::1", 22, "kafka")},
+		"host and rack placeholders": {common, `{address: "{rack}-{host}"}`, ssh("r1-b0.example.com", 0, "kafka")},
+		"port overrides the default address's port": {common, `{port: 2022}`, ssh("admin-0.example.com", 2022, "kafka")},
+		"address overrides the default port":        {`{kind: ssh, port: 22, user: kafka, key_file: /k, become: [sudo]}`, `{address: "a:2022"}`, ssh("a", 2022, "kafka")},
+		"user with the same kind":                   {common, `{kind: ssh, user: root}`, ssh("admin-0.example.com", 2222, "root")},
+		"different kind inherits nothing":           {common, `{kind: local}`, config.Access{Kind: "local"}},
+		"node's own directory":                      {`{kind: manual, files: /copies}`, `{files: /mine}`, config.Access{Kind: "manual", Files: "/mine"}},
+		"default directory":                         {`{kind: manual, files: /copies}`, `{kind: manual}`, config.Access{Kind: "manual", Files: "/copies/0"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f, err := config.Parse("f.yaml", []byte(withAccess(t, c.common, c.own)))

@@ -48,7 +48,7 @@ func TestClientFile_ProvidesTLSAndSASL(t *testing.T) {
 				return &tls{Truststore: "/t.jks", TruststorePassword: from("ssl.truststore.password")}
 			},
 			sasl: &config.SASL{Mechanism: "SCRAM-SHA-512", User: "migrator"}},
-		"a client certificate, no check of names": {text: "security.protocol: ssl\nssl.keystore.location=/k.p12\nssl.keystore.password=x\nssl.key.password=y\nssl.endpoint.identification.algorithm=\n",
+		"client certificate without hostname verification": {text: "security.protocol: ssl\nssl.keystore.location=/k.p12\nssl.keystore.password=x\nssl.key.password=y\nssl.endpoint.identification.algorithm=\n",
 			tls: func(from func(string) *config.SecretSource) *tls {
 				return &tls{Keystore: "/k.p12", KeystorePassword: from("ssl.keystore.password"), KeyPassword: from("ssl.key.password"), NoHostCheck: true}
 			}},
@@ -56,11 +56,11 @@ func TestClientFile_ProvidesTLSAndSASL(t *testing.T) {
 			tls: func(func(string) *config.SecretSource) *tls {
 				return &tls{CA: "/ca.pem", Cert: "/me.pem", Key: "/me.pem"}
 			}},
-		"what migrations.yaml says counts first": {text: "security.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-512\nssl.truststore.location=/t.jks\nssl.truststore.password=x\n" + scramLogin,
+		"migrations.yaml takes precedence": {text: "security.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-512\nssl.truststore.location=/t.jks\nssl.truststore.password=x\n" + scramLogin,
 			overrides: `, tls: {ca: /mine.pem, server_name: b1}, sasl: {user: ops}`,
 			tls:       func(func(string) *config.SecretSource) *tls { return &tls{CA: "/mine.pem", ServerName: "b1"} },
 			sasl:      &config.SASL{Mechanism: "SCRAM-SHA-512", User: "ops"}},
-		"Kerberos for others, a user for us": {text: "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=GSSAPI\n",
+		"PLAIN overrides Kerberos": {text: "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=GSSAPI\n",
 			overrides: `, sasl: {mechanism: PLAIN, user: ops, password: {env: P}}`, sasl: &config.SASL{Mechanism: "PLAIN", User: "ops"}},
 		"plain text": {text: "# nothing to say\nsecurity.protocol=PLAINTEXT\n"},
 	} {
@@ -87,7 +87,7 @@ func TestClientFile_ProvidesTLSAndSASL(t *testing.T) {
 				got.SASL.Password = nil
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("the login differs (-want +got):\n%s", diff)
+				t.Errorf("Kafka config differs (-want +got):\n%s", diff)
 			}
 		})
 	}
@@ -114,12 +114,12 @@ func TestClientFile_RejectsUnsupportedConfigs(t *testing.T) {
 			t.Errorf("%s\ngot  %v\nwant %s", text, err, want)
 		}
 		if _, err := config.LoadLogin(path); err == nil || !strings.Contains(err.Error(), want) && text != "security.protocol=\\u00zz\n" {
-			t.Errorf("%s\nas a login: got %v\nwant %s", text, err, want)
+			t.Errorf("%s\nLoadLogin: got %v\nwant %s", text, err, want)
 		}
 	}
 	_, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: /absent/client.properties`)))
 	if err == nil || !strings.Contains(err.Error(), "/absent/client.properties: no such file or directory: migrator reads this file on its own host") {
-		t.Errorf("an absent file: %v", err)
+		t.Errorf("missing file: %v", err)
 	}
 }
 

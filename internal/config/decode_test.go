@@ -97,22 +97,22 @@ func TestParse_ShowsExampleForWrongType(t *testing.T) {
 func TestParse_AcceptsEquivalentNotations(t *testing.T) {
 	want := mustParse(t, editMinimal(t))
 	for name, pairs := range map[string][]string{
-		"a word for the access":             {"access: {kind: local}", "access: local"},
-		"a mapping for soak":                {soak, "soak: {dual-write: 5s}"},
-		"one soak without its dash":         {soak, "soak: {phase: dual-write, duration: 5s}"},
-		"a mapping for the migrations":      {"migrations:\n  - name: small\n", "migrations:\n  small:\n"},
-		"one migration without its dash":    {"migrations:\n  - name: small\n", "migrations:\n    name: small\n"},
-		"a word for ZooKeeper":              {`zookeeper: {connect: "127.0.0.1:2181"}`, "zookeeper: 127.0.0.1:2181"},
-		"a word for the quorum":             {approve, approve + "    quorum: static\n"},
-		"keys with other dashes and cases":  {"broker_defaults:", "Broker-Defaults:", "log_dirs:", "logDirs:"},
-		"keys in quotes":                    {"    kafka: {version:", `    "kafka": {"version":`},
-		"parts for aliases":                 {"migrations:\n", "x-all: &all {logs: none}\nmigrations:\n", "      logs: none\n", "      <<: *all\n", approve, approve + "    x-note: mine\n"},
-		"a block that overrides an alias":   {"migrations:\n", "x-all: &all {logs: [/x]}\nmigrations:\n", "      logs: none\n", "      <<: *all\n      logs: none\n"},
-		"an alias of a list of the aliases": {"migrations:\n", "x-a: &a {logs: none}\nx-b: &b {logs: [/x]}\nmigrations:\n", "      logs: none\n", "      <<: [*a, *b]\n"},
-		"a mapping from ids to hosts":       {brokerList, "    brokers:\n      0: {host: 127.0.0.1, commands: {stop: [lab, stop, --slowly, \"{id}\"]}}\n"},
-		"settings as in a properties file": {`        - {key: log.dirs, value: "/lab/data-{id}"}
+		"access as a scalar":              {"access: {kind: local}", "access: local"},
+		"soak as a mapping":               {soak, "soak: {dual-write: 5s}"},
+		"single soak without a list":      {soak, "soak: {phase: dual-write, duration: 5s}"},
+		"migrations as a mapping":         {"migrations:\n  - name: small\n", "migrations:\n  small:\n"},
+		"single migration without a list": {"migrations:\n  - name: small\n", "migrations:\n    name: small\n"},
+		"zookeeper as a scalar":           {`zookeeper: {connect: "127.0.0.1:2181"}`, "zookeeper: 127.0.0.1:2181"},
+		"quorum as a scalar":              {approve, approve + "    quorum: static\n"},
+		"key case and separator variants": {"broker_defaults:", "Broker-Defaults:", "log_dirs:", "logDirs:"},
+		"keys in quotes":                  {"    kafka: {version:", `    "kafka": {"version":`},
+		"anchors in extension keys":       {"migrations:\n", "x-all: &all {logs: none}\nmigrations:\n", "      logs: none\n", "      <<: *all\n", approve, approve + "    x-note: mine\n"},
+		"key overrides a merged alias":    {"migrations:\n", "x-all: &all {logs: [/x]}\nmigrations:\n", "      logs: none\n", "      <<: *all\n      logs: none\n"},
+		"merge of multiple aliases":       {"migrations:\n", "x-a: &a {logs: none}\nx-b: &b {logs: [/x]}\nmigrations:\n", "      logs: none\n", "      <<: [*a, *b]\n"},
+		"brokers keyed by ID":             {brokerList, "    brokers:\n      0: {host: 127.0.0.1, commands: {stop: [lab, stop, --slowly, \"{id}\"]}}\n"},
+		"settings in properties syntax": {`        - {key: log.dirs, value: "/lab/data-{id}"}
         - {key: listener.name.CONTROLLER.sasl.jaas, value: "${file:/secret:{id}}"}`, "", "      settings:\n", "      settings: |\n        log.dirs = /lab/data-{id}\n        # more\n        listener.name.CONTROLLER.sasl.jaas=${file:/secret:{id}}\n"},
-		"letters of Windows in a comment": {"migrations:\n", "# f\xfcr die Nacht\nmigrations:\n"},
+		"Windows-1252 in a comment": {"migrations:\n", "# f\xfcr die Nacht\nmigrations:\n"},
 		"settings as a mapping": {`        - {key: log.dirs, value: "/lab/data-{id}"}
         - {key: listener.name.CONTROLLER.sasl.jaas, value: "${file:/secret:{id}}"}`, `        log.dirs: "/lab/data-{id}"
         listener.name.CONTROLLER.sasl.jaas: "${file:/secret:{id}}"`},
@@ -120,7 +120,7 @@ func TestParse_AcceptsEquivalentNotations(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			got := mustParse(t, editMinimal(t, pairs...))
 			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("it means something else (-want +got):\n%s", diff)
+				t.Errorf("parsed config differs (-want +got):\n%s", diff)
 			}
 		})
 	}

@@ -65,24 +65,24 @@ func TestLoad_DirectoryErrorsNameTheFile(t *testing.T) {
 		files map[string]string
 		want  []string // one per line of the error
 	}{
-		"one name twice": {map[string]string{"a.yaml": payments, "b.yaml": strings.Replace(clusterFile(t, "orders", ""), "name: orders", "name: payments", 1)},
+		"duplicate name": {map[string]string{"a.yaml": payments, "b.yaml": strings.Replace(clusterFile(t, "orders", ""), "name: orders", "name: payments", 1)},
 			[]string{`/b.yaml:2:11: migrations[0].name: "payments" is already the name of migrations[0] of FOLDER/a.yaml`}},
-		"two services": {map[string]string{"a.yaml": clusterFile(t, "payments", "service: {users: /u}\n"), "b.yaml": clusterFile(t, "orders", "service: {users: /u}\n")},
+		"duplicate service section": {map[string]string{"a.yaml": clusterFile(t, "payments", "service: {users: /u}\n"), "b.yaml": clusterFile(t, "orders", "service: {users: /u}\n")},
 			[]string{"/b.yaml:1:1: service: FOLDER/a.yaml already has a `service` section, and only one file may have it"}},
-		"one machine for two": {map[string]string{"a.yaml": payments, "b.yaml": strings.Replace(clusterFile(t, "orders", ""), "/orders/broker-{id}", "/payments/broker-{id}", 1)},
+		"shared properties file": {map[string]string{"a.yaml": payments, "b.yaml": strings.Replace(clusterFile(t, "orders", ""), "/orders/broker-{id}", "/payments/broker-{id}", 1)},
 			[]string{"/b.yaml:28:9: migrations[0].brokers[0]: the file /payments/broker-0.properties is already used by migrations[0].brokers[0] of FOLDER/a.yaml, and two nodes cannot share it"}},
-		"faults in two": {map[string]string{"a.yaml": strings.Replace(payments, "3.9.2", "3.9", 1), "b.yaml": strings.Replace(clusterFile(t, "orders", ""), "id: 0", "id: x", 1)},
+		"errors in two files": {map[string]string{"a.yaml": strings.Replace(payments, "3.9.2", "3.9", 1), "b.yaml": strings.Replace(clusterFile(t, "orders", ""), "id: 0", "id: x", 1)},
 			[]string{`/a.yaml:4:22: migrations[0].kafka.version: "3.9" is malformed`, `/b.yaml:28:13: migrations[0].brokers[0].id: "x" is not a node ID`}},
-		"no YAML":         {map[string]string{"a.yaml": payments, "b.yaml": "migrations: \x01"}, []string{"/b.yaml:1:13: contains a control character"}},
-		"no file":         {map[string]string{"a.txt": payments}, []string{":1:1: this directory contains no .yaml file: add one for each cluster"}},
-		"no cluster":      {map[string]string{"a.yaml": "service: {users: /u}\n"}, []string{"/a.yaml:1:1: migrations: missing"}},
-		"two who approve": {map[string]string{"a.yaml": payments + "    approvals: 2\n", "b.yaml": clusterFile(t, "orders", "")}, []string{"/a.yaml:37:16: migrations[0].approvals: two approvals require individual"}},
+		"invalid YAML":                {map[string]string{"a.yaml": payments, "b.yaml": "migrations: \x01"}, []string{"/b.yaml:1:13: contains a control character"}},
+		"no file":                     {map[string]string{"a.txt": payments}, []string{":1:1: this directory contains no .yaml file: add one for each cluster"}},
+		"no cluster":                  {map[string]string{"a.yaml": "service: {users: /u}\n"}, []string{"/a.yaml:1:1: migrations: missing"}},
+		"two approvals without users": {map[string]string{"a.yaml": payments + "    approvals: 2\n", "b.yaml": clusterFile(t, "orders", "")}, []string{"/a.yaml:37:16: migrations[0].approvals: two approvals require individual"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := writeConfigDir(t, c.files)
 			_, err := config.Load(dir)
 			if err == nil {
-				t.Fatal("accepted")
+				t.Fatal("Load succeeded, want an error")
 			}
 			lines := strings.Split(err.Error(), "\n")
 			for i, want := range c.want {

@@ -43,7 +43,7 @@ func TestParse_AcceptsUnambiguousValueVariants(t *testing.T) {
 			t.Run(other, func(t *testing.T) {
 				got := mustParse(t, editMinimal(t, approve, optionalSections, "kafka: {version: 3.9.2, bootstrap: [\"127.0.0.1:9092\"]}", "kafka: {version: 3.9.2, bootstrap: [b1:9092, b2:9092]}", old, other))
 				if diff := cmp.Diff(want, got); diff != "" {
-					t.Errorf("it means something else (-want +got):\n%s", diff)
+					t.Errorf("parsed config differs (-want +got):\n%s", diff)
 				}
 			})
 		}
@@ -56,7 +56,7 @@ func TestParse_SingleMigrationWithoutList(t *testing.T) {
 	_, unwrapped, _ := strings.Cut(text, "migrations:\n")
 	unwrapped = strings.ReplaceAll("\n"+strings.Replace(unwrapped, "  - name", "    name", 1), "\n    ", "\n")
 	if diff := cmp.Diff(mustParse(t, text), mustParse(t, unwrapped)); diff != "" {
-		t.Errorf("it means something else (-want +got):\n%s", diff)
+		t.Errorf("parsed config differs (-want +got):\n%s", diff)
 	}
 }
 

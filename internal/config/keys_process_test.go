@@ -21,7 +21,7 @@ func TestProcessKeys_DocumentEveryVariable(t *testing.T) {
 			if value, ok := parseLiteral(k.Default); ok {
 				t.Setenv(k.Path, value)
 				if got, err := LoadProcess(nil); err != nil || got != defaults {
-					t.Errorf("%s is not what counts where it is left out: %+v, %v", value, got, err)
+					t.Errorf("documented default %s is not the actual default: %+v, %v", value, got, err)
 				}
 			}
 			t.Setenv(k.Path, k.Example)
@@ -43,7 +43,7 @@ func TestProcessKeys_DocumentEveryVariable(t *testing.T) {
 	}
 	for i := range reflect.TypeFor[Process]().NumField() {
 		if name := reflect.TypeFor[Process]().Field(i).Name; set[name] == "" {
-			t.Errorf("no variable in keys.go sets %s; there are %s", name, strings.Join(variableNames(), ", "))
+			t.Errorf("no variable in keys.go sets %s; documented variables: %s", name, strings.Join(variableNames(), ", "))
 		}
 	}
 }

@@ -37,20 +37,20 @@ func TestKeySections_DocumentEveryKey(t *testing.T) {
 	for _, s := range KeySections() {
 		for _, k := range s.Keys {
 			if documented[k.Path] {
-				t.Errorf("%s is explained twice in keys.go", k.Path)
+				t.Errorf("%s is documented twice in keys.go", k.Path)
 			}
 			documented[k.Path] = true
 			if !declared[k.Path] {
-				t.Errorf("keys.go explains %s, which no file can have", k.Path)
+				t.Errorf("keys.go documents the unknown key %s", k.Path)
 			}
 			if k.Meaning == "" || k.Form == "" {
-				t.Errorf("keys.go says too little of %s", k.Path)
+				t.Errorf("keys.go has no Meaning or no Form for %s", k.Path)
 			}
 		}
 	}
 	for path := range declared {
 		if !documented[path] {
-			t.Errorf("%s has no line in keys.go, from which docs/reference/configuration.md is made", path)
+			t.Errorf("%s is missing from keys.go, the source of docs/reference/configuration.md", path)
 		}
 	}
 }
@@ -126,7 +126,7 @@ func TestKeySections_ExamplesAndDefaultsAreValid(t *testing.T) {
 				ignorePositions := cmpopts.IgnoreTypes(Problem{})
 				steady := cmpopts.IgnoreFields(Canary{}, "Steady") // records whether the interval was set explicitly
 				if diff := cmp.Diff(without, explicit, ignorePositions, steady, cmpopts.IgnoreUnexported(LateSecret{})); diff != "" {
-					t.Errorf("%s is not what counts where it is left out (-left out +said):\n%s", value, diff)
+					t.Errorf("documented default %s is not the actual default (-omitted +explicit):\n%s", value, diff)
 				}
 			})
 		}

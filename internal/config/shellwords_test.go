@@ -77,6 +77,6 @@ func TestCommands_AcceptScriptsAndExistingPrograms(t *testing.T) {
 		}
 	}
 	if err := parseWithStart(t, `["systemctl start kafka@$ID"]`, "{kind: wrapper, argv: [ssh, b1]}"); err != nil {
-		t.Errorf("the shell behind ssh reads it: %v", err)
+		t.Errorf("shell syntax was rejected for an ssh wrapper: %v", err)
 	}
 }

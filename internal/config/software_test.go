@@ -49,7 +49,7 @@ func TestSoftware_RejectsInvalidUpgradePaths(t *testing.T) {
 			f, err := Parse("migrations.yaml", raw)
 			if tt.wantErr != "" {
 				if problems := new(Problems); !errors.As(err, &problems) || len(problems.List) != 1 || !strings.Contains(err.Error(), tt.wantErr) {
-					t.Errorf("%v, want one fault with %q", err, tt.wantErr)
+					t.Errorf("got %v, want one error containing %q", err, tt.wantErr)
 				}
 				return
 			}

@@ -33,14 +33,14 @@ func TestLoadUsers_ParsesList(t *testing.T) {
 func TestLoadUsers_ReportsErrorsWithPositions(t *testing.T) {
 	const rest = `, hash: "` + testHash + `"}` + "\n"
 	for name, row := range map[string]struct{ text, want string }{
-		"nobody":                     {"# nobody yet\n", "migrator service token"},
-		"a role that does not exist": {"- {name: ann, role: admin" + rest, `1:21: [0].role: "admin" is not valid`},
-		"no role":                    {"- {name: ann" + rest, "[0].role: missing"},
-		"a token in place of a hash": {"- {name: ann, role: viewer, hash: ann.hunter2}", "[0].hash: not a bcrypt hash"},
-		"a hash that takes an hour":  {"- {name: ann, role: viewer, hash: \"" + strings.Replace(testHash, "$10$", "$31$", 1) + "\"}", "[0].hash: not a bcrypt hash"},
-		"one name twice":             {"- {name: ann, role: viewer" + rest + "- {name: Ann, role: approver" + rest, "[1].name: Ann is listed twice"},
-		"the service's own name":     {"- {name: migrator, role: viewer" + rest, "[0].name"},
-		"an unknown key":             {"- {name: ann, role: viewer, admin: yes" + rest, "unknown key"},
+		"no users":                {"# nobody yet\n", "migrator service token"},
+		"unknown role":            {"- {name: ann, role: admin" + rest, `1:21: [0].role: "admin" is not valid`},
+		"no role":                 {"- {name: ann" + rest, "[0].role: missing"},
+		"token instead of a hash": {"- {name: ann, role: viewer, hash: ann.hunter2}", "[0].hash: not a bcrypt hash"},
+		"excessive bcrypt cost":   {"- {name: ann, role: viewer, hash: \"" + strings.Replace(testHash, "$10$", "$31$", 1) + "\"}", "[0].hash: not a bcrypt hash"},
+		"duplicate name":          {"- {name: ann, role: viewer" + rest + "- {name: Ann, role: approver" + rest, "[1].name: Ann is listed twice"},
+		"reserved name":           {"- {name: migrator, role: viewer" + rest, "[0].name"},
+		"unknown key":             {"- {name: ann, role: viewer, admin: yes" + rest, "unknown key"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if _, err := loadUsers(t, row.text); err == nil || !strings.Contains(err.Error(), row.want) || strings.Contains(err.Error(), "hunter2") {

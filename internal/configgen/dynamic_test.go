@@ -46,22 +46,22 @@ func TestRender_CopiesDynamicConfigsToKRaftFile(t *testing.T) {
 		file string
 		want []string
 	}{
-		{"its own wins over the default", []string{"<default> log.retention.ms=1", "1 log.retention.ms=-1"}, "", []string{"log.retention.ms=-1"}},
-		{"another broker's says nothing", []string{"2 log.retention.ms=1"}, "", nil},
-		{"the same in hours", []string{"<default> log.retention.ms=86400000"}, "log.retention.hours=24\n", nil},
-		{"minutes count before hours", []string{"<default> log.retention.ms=86400000"}, "log.retention.hours=24\nlog.retention.minutes=5\n", []string{"log.retention.ms=86400000"}},
-		{"without end in any unit", []string{"<default> log.retention.ms=-1"}, "log.retention.hours=-1\n", nil},
-		{"the default of Kafka", []string{"<default> log.retention.ms=604800000", "<default> num.io.threads=8", "<default> log.roll.ms=604800000"}, "", nil},
-		{"another roll", []string{"<default> log.roll.ms=3600000"}, "log.roll.hours=2\n", []string{"log.roll.ms=3600000"}},
-		{"the flush interval has another name too", []string{"<default> log.flush.interval.ms=1000"}, "log.flush.scheduler.interval.ms=1000\n", nil},
-		{"a listener's own, though the base says the same", []string{"1 listener.name.plaintext.sasl.enabled.mechanisms=PLAIN"}, "sasl.enabled.mechanisms=PLAIN\n", []string{"listener.name.plaintext.sasl.enabled.mechanisms=PLAIN"}},
-		{"a listener's in the default is passed over", []string{"<default> listener.name.plaintext.ssl.client.auth=required"}, "", nil},
-		{"a listener's limit in the default is not", []string{"<default> listener.name.plaintext.max.connections=5"}, "", []string{"listener.name.plaintext.max.connections=5"}},
-		{"each broker's own in the default is passed over", []string{"<default> advertised.listeners=PLAINTEXT://x:1", "<default> ssl.client.auth=required"}, "", nil},
-		{"what is not dynamic is passed over", []string{"1 num.partitions=9"}, "", nil},
-		{"what cannot be read is passed over", []string{"1 num.io.threads=many", "1 log.retention.ms=soon"}, "", nil},
-		{"a reporter's own setting", []string{"1 my.reporter.interval=5"}, "", []string{"my.reporter.interval=5"}},
-		{"a placeholder stays one", []string{"1 log.retention.ms=${file:/x:y}"}, "", []string{"log.retention.ms=${file:/x:y}"}},
+		{"per-broker value overrides the cluster default", []string{"<default> log.retention.ms=1", "1 log.retention.ms=-1"}, "", []string{"log.retention.ms=-1"}},
+		{"another broker's value is ignored", []string{"2 log.retention.ms=1"}, "", nil},
+		{"equivalent value in hours", []string{"<default> log.retention.ms=86400000"}, "log.retention.hours=24\n", nil},
+		{"minutes take precedence over hours", []string{"<default> log.retention.ms=86400000"}, "log.retention.hours=24\nlog.retention.minutes=5\n", []string{"log.retention.ms=86400000"}},
+		{"unlimited retention in any unit", []string{"<default> log.retention.ms=-1"}, "log.retention.hours=-1\n", nil},
+		{"Kafka's default values", []string{"<default> log.retention.ms=604800000", "<default> num.io.threads=8", "<default> log.roll.ms=604800000"}, "", nil},
+		{"different segment roll interval", []string{"<default> log.roll.ms=3600000"}, "log.roll.hours=2\n", []string{"log.roll.ms=3600000"}},
+		{"flush interval synonym", []string{"<default> log.flush.interval.ms=1000"}, "log.flush.scheduler.interval.ms=1000\n", nil},
+		{"listener config is copied even if the base config matches", []string{"1 listener.name.plaintext.sasl.enabled.mechanisms=PLAIN"}, "sasl.enabled.mechanisms=PLAIN\n", []string{"listener.name.plaintext.sasl.enabled.mechanisms=PLAIN"}},
+		{"cluster-wide listener config is ignored", []string{"<default> listener.name.plaintext.ssl.client.auth=required"}, "", nil},
+		{"cluster-wide listener connection limit is copied", []string{"<default> listener.name.plaintext.max.connections=5"}, "", []string{"listener.name.plaintext.max.connections=5"}},
+		{"per-broker config set cluster-wide is ignored", []string{"<default> advertised.listeners=PLAINTEXT://x:1", "<default> ssl.client.auth=required"}, "", nil},
+		{"read-only config is ignored", []string{"1 num.partitions=9"}, "", nil},
+		{"unparsable value is ignored", []string{"1 num.io.threads=many", "1 log.retention.ms=soon"}, "", nil},
+		{"custom reporter config", []string{"1 my.reporter.interval=5"}, "", []string{"my.reporter.interval=5"}},
+		{"placeholder is preserved", []string{"1 log.retention.ms=${file:/x:y}"}, "", []string{"log.retention.ms=${file:/x:y}"}},
 	}
 	const plainFile = "broker.id=1\nlisteners=PLAINTEXT://b1:9092\nlog.dirs=/d\nzookeeper.connect=zk:2181\n"
 	node := cluster.Node{ID: 1, Role: cluster.Broker, Host: "b1"}
@@ -88,7 +88,7 @@ func TestRender_CopiesDynamicConfigsToKRaftFile(t *testing.T) {
 			}
 			migrating, err := Render(node, cluster.ZKMigrating, []byte(plainFile+tt.file), s, nil)
 			if err != nil || strings.Contains(string(migrating.File), ReasonDynamic) || len(tt.want) > 0 && strings.Contains(string(migrating.File), tt.want[0]) {
-				t.Errorf("in migration mode the broker reads them itself, its file needs none: %v\n%s", err, migrating.File)
+				t.Errorf("want no dynamic configs in the file in migration mode, where the broker reads them from ZooKeeper: %v\n%s", err, migrating.File)
 			}
 		})
 	}
@@ -112,18 +112,18 @@ func TestRender_RejectsDynamicObstacles(t *testing.T) {
 		in         []string
 		want       []string // substrings of the error; nil if rendering succeeds
 	}{
-		{"a password that the file lacks", secure, []string{"1 listener.name.secure.ssl.keystore.password=hunter2"}, []string{"listener.name.secure.ssl.keystore.password", "/config/brokers/1", "Add it to the broker's properties file"}},
-		{"a password that the file has", secure + "listener.name.secure.ssl.keystore.password=x\n", []string{"1 listener.name.secure.ssl.keystore.password=hunter2"}, nil},
-		{"a password that the file has for all listeners", secure + "ssl.keystore.password=x\n", []string{"1 listener.name.secure.ssl.keystore.password=hunter2"}, nil},
-		{"a password of a listener without TLS", "", []string{"1 listener.name.plaintext.ssl.key.password=hunter2"}, nil},
-		{"a login of a listener without SASL", "", []string{"1 listener.name.plaintext.plain.sasl.jaas.config=hunter2"}, nil},
-		{"a login that the file lacks", login, []string{"1 listener.name.plaintext.plain.sasl.jaas.config=hunter2"}, []string{"sasl.jaas.config", "Add it"}},
-		{"a login under another name", login + "sasl.jaas.config=x\n", []string{"1 listener.name.plaintext.plain.sasl.jaas.config=hunter2"}, []string{"sasl.jaas.config"}},
-		{"a map without the controllers", "", []string{"1 listener.security.protocol.map=" + own}, []string{"listener.security.protocol.map", "CONTROLLER:PLAINTEXT", "delete the dynamic config"}},
-		{"a map with other controllers", "", []string{"1 listener.security.protocol.map=" + own + ",CONTROLLER:SSL"}, []string{"listener.security.protocol.map"}},
-		{"a map with the controllers", "", []string{"1 listener.security.protocol.map=" + own + ",CONTROLLER:PLAINTEXT"}, nil},
-		{"threads too far apart", "", []string{"<default> num.io.threads=32", "1 num.io.threads=8"}, []string{"num.io.threads", "32", "8", "Bring the two values closer"}},
-		{"threads a step apart", "", []string{"<default> num.io.threads=16", "1 num.io.threads=8"}, nil},
+		{"password missing from the file", secure, []string{"1 listener.name.secure.ssl.keystore.password=hunter2"}, []string{"listener.name.secure.ssl.keystore.password", "/config/brokers/1", "Add it to the broker's properties file"}},
+		{"password set in the file", secure + "listener.name.secure.ssl.keystore.password=x\n", []string{"1 listener.name.secure.ssl.keystore.password=hunter2"}, nil},
+		{"password set in the file for all listeners", secure + "ssl.keystore.password=x\n", []string{"1 listener.name.secure.ssl.keystore.password=hunter2"}, nil},
+		{"password for a listener without TLS", "", []string{"1 listener.name.plaintext.ssl.key.password=hunter2"}, nil},
+		{"JAAS config for a listener without SASL", "", []string{"1 listener.name.plaintext.plain.sasl.jaas.config=hunter2"}, nil},
+		{"JAAS config missing from the file", login, []string{"1 listener.name.plaintext.plain.sasl.jaas.config=hunter2"}, []string{"sasl.jaas.config", "Add it"}},
+		{"JAAS config without the listener prefix", login + "sasl.jaas.config=x\n", []string{"1 listener.name.plaintext.plain.sasl.jaas.config=hunter2"}, []string{"sasl.jaas.config"}},
+		{"protocol map without the controller listener", "", []string{"1 listener.security.protocol.map=" + own}, []string{"listener.security.protocol.map", "CONTROLLER:PLAINTEXT", "delete the dynamic config"}},
+		{"protocol map with a different controller protocol", "", []string{"1 listener.security.protocol.map=" + own + ",CONTROLLER:SSL"}, []string{"listener.security.protocol.map"}},
+		{"protocol map with the controller listener", "", []string{"1 listener.security.protocol.map=" + own + ",CONTROLLER:PLAINTEXT"}, nil},
+		{"thread counts too far apart", "", []string{"<default> num.io.threads=32", "1 num.io.threads=8"}, []string{"num.io.threads", "32", "8", "Bring the two values closer"}},
+		{"thread counts within a factor of two", "", []string{"<default> num.io.threads=16", "1 num.io.threads=8"}, nil},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -150,19 +150,19 @@ func TestLosses_DetectsHarmfulDifferences(t *testing.T) {
 		name, file, in string
 		want           string // substring of the only loss; empty if there is none
 	}{
-		{"endless retention", "log.retention.hours=168\n", "log.retention.ms=-1", "records could be deleted"},
+		{"unlimited retention", "log.retention.hours=168\n", "log.retention.ms=-1", "records could be deleted"},
 		{"longer retention", "", "log.retention.ms=9999999999", "records could be deleted"},
 		{"shorter retention", "log.retention.hours=168\n", "log.retention.ms=1000", ""},
-		{"endless in the file", "log.retention.ms=-1\n", "log.retention.ms=1000", ""},
+		{"unlimited retention in the file", "log.retention.ms=-1\n", "log.retention.ms=1000", ""},
 		{"more bytes", "log.retention.bytes=10\n", "log.retention.bytes=20", "records could be deleted"},
 		{"compacted", "", "log.cleanup.policy=compact", "records could be deleted"},
 		{"more replicas", "", "min.insync.replicas=2", "acknowledged with fewer replicas"},
 		{"fewer replicas", "min.insync.replicas=2\n", "min.insync.replicas=1", ""},
-		{"a step too large", "num.replica.fetchers=1\n", "num.replica.fetchers=4", "discards all other dynamic configs"},
-		{"a listener's step too large", "num.network.threads=3\n", "listener.name.plaintext.num.network.threads=12", "discards all other dynamic configs"},
-		{"a step that Kafka takes", "num.replica.fetchers=2\n", "num.replica.fetchers=4", ""},
-		{"another address", "advertised.listeners=PLAINTEXT://a:1\n", "advertised.listeners=PLAINTEXT://b:1", "discards all other dynamic configs"},
-		{"nothing that matters", "message.max.bytes=1\n", "message.max.bytes=5", ""},
+		{"thread count increase too large", "num.replica.fetchers=1\n", "num.replica.fetchers=4", "discards all other dynamic configs"},
+		{"listener thread count increase too large", "num.network.threads=3\n", "listener.name.plaintext.num.network.threads=12", "discards all other dynamic configs"},
+		{"allowed thread count increase", "num.replica.fetchers=2\n", "num.replica.fetchers=4", ""},
+		{"different advertised address", "advertised.listeners=PLAINTEXT://a:1\n", "advertised.listeners=PLAINTEXT://b:1", "discards all other dynamic configs"},
+		{"harmless difference", "message.max.bytes=1\n", "message.max.bytes=5", ""},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

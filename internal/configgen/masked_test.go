@@ -27,7 +27,7 @@ listeners=A://:9092,B://:9093
 	}
 	for _, unsupported := range []string{"port=${env:PORT}\n", "a=\\u00\n"} {
 		if got, ok := Covered([]byte(unsupported)); ok {
-			t.Errorf("%q can be asked about as %s", unsupported, got)
+			t.Errorf("unsupported input %q was accepted and masked as %s", unsupported, got)
 		}
 	}
 }

@@ -18,25 +18,25 @@ func TestSameSecret_ComparesEncryptedValueWithFile(t *testing.T) {
 		name, file, stored string
 		same               bool
 	}{
-		{"as Kafka has it by default", encoder + key + `=plain "s\u00e9cret";`, encryptedDefault, true},
-		{"an older digest", encoder + key + "=x", encryptedSHA1, true},
-		{"after the encoder's secret was changed", "password.encoder.secret=new\npassword.encoder.old.secret=encoder\n" + key + "=x", encryptedSHA1, true},
-		{"another value", encoder + key + "=y", encryptedSHA1, false},
-		{"another encoder", "password.encoder.secret=other\n" + key + "=x", encryptedSHA1, false},
-		{"no encoder", key + "=x", encryptedSHA1, false},
-		{"none in the file", encoder, encryptedSHA1, false},
+		{"default encryption parameters", encoder + key + `=plain "s\u00e9cret";`, encryptedDefault, true},
+		{"SHA-1 key derivation", encoder + key + "=x", encryptedSHA1, true},
+		{"rotated encoder secret", "password.encoder.secret=new\npassword.encoder.old.secret=encoder\n" + key + "=x", encryptedSHA1, true},
+		{"different value", encoder + key + "=y", encryptedSHA1, false},
+		{"different encoder secret", "password.encoder.secret=other\n" + key + "=x", encryptedSHA1, false},
+		{"no encoder secret", key + "=x", encryptedSHA1, false},
+		{"password missing from the file", encoder, encryptedSHA1, false},
 		{"from a provider", encoder + key + "=${file:/a:b}", encryptedSHA1, false},
 		{"not encrypted", encoder + key + "=x", "x", false},
-		{"rounds without end", encoder + key + "=x", strings.Replace(encryptedSHA1, "iterations:1024", "iterations:2000000000", 1), false},
-		{"a cut off text", encoder + key + "=x", strings.Replace(encryptedSHA1, "A+gPUDxaZbaAHFgdkoDTyw==", "A+gP", 1), false},
-		{"a key of no size", encoder + key + "=x", strings.Replace(encryptedSHA1, "keyLength:256", "keyLength:-8", 1), false},
+		{"excessive iteration count", encoder + key + "=x", strings.Replace(encryptedSHA1, "iterations:1024", "iterations:2000000000", 1), false},
+		{"truncated ciphertext", encoder + key + "=x", strings.Replace(encryptedSHA1, "A+gPUDxaZbaAHFgdkoDTyw==", "A+gP", 1), false},
+		{"negative key length", encoder + key + "=x", strings.Replace(encryptedSHA1, "keyLength:256", "keyLength:-8", 1), false},
 	} {
 		doc, err := Parse([]byte(c.file))
 		if err != nil {
 			t.Fatal(err)
 		}
 		if got := SameSecret(doc, key, c.stored); got != c.same {
-			t.Errorf("%s: the same is %t", c.name, got)
+			t.Errorf("%s: SameSecret returned %t", c.name, got)
 		}
 	}
 }

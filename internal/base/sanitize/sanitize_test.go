@@ -13,26 +13,26 @@ func TestTruncate_ReturnsOnePrintableLine(t *testing.T) {
 		limit int
 		want  string
 	}{
-		"our own words stay":                    {"3 of 5 brokers: größer, 東京", 80, "3 of 5 brokers: größer, 東京"},
-		"blanks of a value are what it is":      {" 1  ", 80, " 1  "},
-		"lines become one":                      {"one\r\ntwo\n\tthree\n", 80, "one two three"},
-		"an indented line stays one":            {"\tat x.Y", 80, " at x.Y"},
-		"no colours and no bell":                {"\x1b[31mred\a\x7f", 80, " [31mred"},
-		"none of the second set of controls":    {"a\u0085b\u009bc", 80, "a b c"},
-		"nothing turns the line round":          {"user\u202etxt.exe", 80, "user txt.exe"},
-		"nothing is there that nobody sees":     {"ad\u200bmin\u2028x\u00ady", 80, "ad min x y"},
-		"broken characters show":                {"a\xff\xfeb", 80, "a??b"},
-		"three dots for what is missing":        {"abcdef", 4, "abcd..."},
-		"what fits is whole":                    {"abcd", 4, "abcd"},
-		"no character is cut in two":            {"ab東京", 4, "ab..."},
-		"a broken end does not hide all before": {"ab\xbf\xbf\xbf", 3, "ab?..."},
+		"printable text is unchanged":            {"3 of 5 brokers: größer, 東京", 80, "3 of 5 brokers: größer, 東京"},
+		"surrounding spaces are preserved":       {" 1  ", 80, " 1  "},
+		"lines are joined":                       {"one\r\ntwo\n\tthree\n", 80, "one two three"},
+		"leading tab becomes a space":            {"\tat x.Y", 80, " at x.Y"},
+		"escape and bell characters are removed": {"\x1b[31mred\a\x7f", 80, " [31mred"},
+		"C1 control characters are replaced":     {"a\u0085b\u009bc", 80, "a b c"},
+		"right-to-left override is replaced":     {"user\u202etxt.exe", 80, "user txt.exe"},
+		"invisible characters are replaced":      {"ad\u200bmin\u2028x\u00ady", 80, "ad min x y"},
+		"invalid UTF-8 is replaced":              {"a\xff\xfeb", 80, "a??b"},
+		"truncated text ends with an ellipsis":   {"abcdef", 4, "abcd..."},
+		"text at the limit is not truncated":     {"abcd", 4, "abcd"},
+		"multibyte character is not split":       {"ab東京", 4, "ab..."},
+		"text before invalid UTF-8 is preserved": {"ab\xbf\xbf\xbf", 3, "ab?..."},
 	} {
 		if got := Truncate(tt.text, tt.limit); got != tt.want {
 			t.Errorf("%s: %q, want %q", name, got, tt.want)
 		}
 	}
 	if got := Line(strings.Repeat("x", 10_000)); got != strings.Repeat("x", MaxLineBytes)+"..." {
-		t.Errorf("an endless line takes %d bytes", len(got))
+		t.Errorf("long line was truncated to %d bytes", len(got))
 	}
 }
 
@@ -48,13 +48,13 @@ func FuzzSanitize(f *testing.F) {
 		limit = max(0, min(limit, 1000))
 		got := Truncate(text, limit)
 		if len(got) > limit+len("...") || !utf8.ValidString(got) || strings.ContainsFunc(got, func(r rune) bool { return !unicode.IsPrint(r) }) {
-			t.Errorf("%q of at most %d bytes: %q", text, limit, got)
+			t.Errorf("Truncate(%q, %d) = %q", text, limit, got)
 		}
 		if again := Truncate(got, len(got)); again != got {
-			t.Errorf("%q changes once more, to %q", got, again)
+			t.Errorf("Truncate is not idempotent: %q became %q", got, again)
 		}
 		if shown := Lines(text); strings.ContainsFunc(shown, func(r rune) bool { return r != '\n' && r != '\t' && !unicode.IsPrint(r) }) {
-			t.Errorf("%q as a page: %q", text, shown)
+			t.Errorf("Lines(%q) = %q", text, shown)
 		}
 	})
 }

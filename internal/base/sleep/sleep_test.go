@@ -13,8 +13,8 @@ func TestFor_WaitsForDurationOrContext(t *testing.T) {
 		limit, took time.Duration
 		want        error
 	}{
-		"whole":     {time.Hour, time.Minute, nil},
-		"cut short": {time.Second, time.Second, context.DeadlineExceeded},
+		"full duration":   {time.Hour, time.Minute, nil},
+		"context expires": {time.Second, time.Second, context.DeadlineExceeded},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

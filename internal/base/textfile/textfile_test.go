@@ -22,20 +22,20 @@ func TestNormalize_ConvertsEachEncoding(t *testing.T) {
 	const want = "name: Zürich 𝄞\n\nend"
 	windows := "name: Zürich 𝄞\r\n\r\nend"
 	for name, data := range map[string][]byte{
-		"as it is":                          []byte(want),
-		"Windows line ends":                 []byte(windows),
-		"a byte order mark":                 []byte("\ufeff" + want),
-		"both":                              []byte("\ufeff" + windows),
-		"UTF-16, little end first":          encodeUTF16("\ufeff"+windows, false),
-		"UTF-16, big end first":             encodeUTF16("\ufeff"+windows, true),
-		"UTF-16 without a mark":             encodeUTF16(want, false),
-		"UTF-16, big end first and no mark": encodeUTF16(want, true),
+		"as it is":             []byte(want),
+		"CRLF line endings":    []byte(windows),
+		"BOM":                  []byte("\ufeff" + want),
+		"BOM and CRLF":         []byte("\ufeff" + windows),
+		"UTF-16LE":             encodeUTF16("\ufeff"+windows, false),
+		"UTF-16BE":             encodeUTF16("\ufeff"+windows, true),
+		"UTF-16LE without BOM": encodeUTF16(want, false),
+		"UTF-16BE without BOM": encodeUTF16(want, true),
 	} {
 		if got := string(Normalize(data)); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)
 		}
 		if description := DescribeEncoding(data); (description == "") != (name == "as it is") {
-			t.Errorf("%s: saved %q", name, description)
+			t.Errorf("%s: unexpected encoding description %q", name, description)
 		}
 	}
 }

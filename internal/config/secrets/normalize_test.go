@@ -70,7 +70,7 @@ func TestWarnings_ReportExtraTextWithoutTheSecret(t *testing.T) {
 		warnings := secrets.Warnings(config.File{Secrets: []config.PlacedSecret{{At: config.Problem{Line: 7}, From: source}}})
 		if want == "" {
 			if len(warnings) > 0 {
-				t.Errorf("%q is doubted: %v", text, warnings)
+				t.Errorf("%q: unexpected warnings: %v", text, warnings)
 			}
 			continue
 		}

@@ -19,7 +19,7 @@ func TestCheckpoint_ReturnsLatestAfterReopen(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, dir)
 	if seq, state := s.Checkpoint("m"); seq != 0 || state != nil {
-		t.Errorf("nothing was kept, and there is %q at %d", state, seq)
+		t.Errorf("got checkpoint %q at %d before any was saved", state, seq)
 	}
 	for range 3 {
 		mustAppend(t, s, "m", "intent", nil)
@@ -34,7 +34,7 @@ func TestCheckpoint_ReturnsLatestAfterReopen(t *testing.T) {
 		t.Errorf("%q at %d, want the newer one", state, seq)
 	}
 	if entries, err := s.Read("m", 0); err != nil || len(entries) != 3 {
-		t.Errorf("%d entries, %v: the history stays whole", len(entries), err)
+		t.Errorf("got %d entries, %v, want all 3 entries", len(entries), err)
 	}
 	if names, err := s.Migrations(); err != nil || len(names) != 1 {
 		t.Errorf("migrations %v, %v", names, err)
@@ -49,16 +49,16 @@ func TestCheckpoint_IgnoredByAnotherBuild(t *testing.T) {
 	s.program = func() ([]byte, error) { return bytes.Repeat([]byte{1}, 32), nil }
 	mustSaveCheckpoint(t, s, 1, "state")
 	if _, state := s.Checkpoint("m"); string(state) != "state" {
-		t.Errorf("the build that kept it reads %q", state)
+		t.Errorf("the build that saved the checkpoint read %q", state)
 	}
 	if err := s.Close(); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Open(dir, func(k string) bool { return k != "future" }); !errors.Is(err, ErrUnknownKind) {
-		t.Errorf("error %v, want the kind that is unknown here", err)
+		t.Errorf("got error %v, want ErrUnknownKind", err)
 	}
 	if seq, state := mustOpen(t, dir).Checkpoint("m"); seq != 0 || state != nil {
-		t.Errorf("another build's state %q at %d counts", state, seq)
+		t.Errorf("another build's checkpoint %q at %d was not ignored", state, seq)
 	}
 }
 
@@ -80,7 +80,7 @@ func TestCheckpoint_CorruptionLeavesEntriesReadable(t *testing.T) {
 	}
 	s = mustOpen(t, dir)
 	if seq, state := s.Checkpoint("m"); seq != 0 || state != nil {
-		t.Errorf("a damaged state %q counts", state)
+		t.Errorf("corrupt checkpoint %q was not ignored", state)
 	}
 	if entries, err := s.Read("m", 0); err != nil || len(entries) != 1 {
 		t.Errorf("%d entries, %v", len(entries), err)

@@ -20,19 +20,19 @@ func TestLargeBody_RoundTripsThroughBlob(t *testing.T) {
 	mustAppend(t, s, "m", "intent", nil)
 	entries, err := s.Read("m", 0)
 	if err != nil || len(entries) != 2 || !bytes.Equal(entries[0].Body, written.Body) || entries[0].V != 1 {
-		t.Fatalf("%d entries, %v: not as written", len(entries), err)
+		t.Fatalf("got %d entries, %v, want the entries that were written", len(entries), err)
 	}
 	var stored Entry
 	err = s.db.View(func(tx *bbolt.Tx) error {
 		value := tx.Bucket(bucketMigrations).Bucket([]byte("m")).Get(key(1))
 		if len(value) > 1000 {
-			t.Errorf("%d bytes lie in the journal", len(value))
+			t.Errorf("journal entry takes %d bytes, want the body in a blob", len(value))
 		}
 		stored, err = s.decode(key(1), value)
 		return err
 	})
 	if err != nil || stored.V != versionAside {
-		t.Errorf("version %d, %v: earlier programs, which know 1, must refuse it", stored.V, err)
+		t.Errorf("got version %d, %v, want a version that readers of version 1 reject", stored.V, err)
 	}
 	blobs, err := filepath.Glob(filepath.Join(dir, "blobs", "*"))
 	if err != nil || len(blobs) != 1 {
@@ -42,6 +42,6 @@ func TestLargeBody_RoundTripsThroughBlob(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := s.Read("m", 0); !errors.Is(err, ErrDamaged) {
-		t.Errorf("error %v, want damaged: the content is gone", err)
+		t.Errorf("got error %v, want ErrDamaged for a missing blob", err)
 	}
 }

@@ -11,7 +11,7 @@ func TestSeries_PersistAcrossReopen(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, dir)
 	if data, err := s.LoadSeries("m"); data != nil || err != nil {
-		t.Errorf("none were kept, and there is %q, %v", data, err)
+		t.Errorf("got %q, %v before any series was saved", data, err)
 	}
 	for _, data := range []string{"first", "second"} {
 		if err := s.SaveSeries("m", []byte(data)); err != nil {

@@ -13,7 +13,7 @@ func TestAssumeWritable_RequiresReachableZooKeeper(t *testing.T) {
 	unreachable := facts.Snapshot{ClusterID: facts.Unknown[string]("timeout", "znode", begun)}
 	assumeWritable(&unreachable)
 	if unreachable.Writable.Known() {
-		t.Error("a ZooKeeper that did not answer counts as writable")
+		t.Error("writability is known although ZooKeeper is unreachable")
 	}
 	reachable := facts.Snapshot{ClusterID: facts.Known("A43R", "znode", begun)}
 	assumeWritable(&reachable)

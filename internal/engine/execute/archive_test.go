@@ -71,7 +71,7 @@ func TestArchive_MovesMountPointContentsIntoSubdirectory(t *testing.T) {
 			names = append(names, e.Name())
 		}
 		if !slices.Equal(names, want) {
-			t.Errorf("%s holds %v, want %v", dir, names, want)
+			t.Errorf("%s contains %v, want %v", dir, names, want)
 		}
 	}
 }
@@ -81,20 +81,20 @@ func TestStop_RequiresArchivableDirectory(t *testing.T) {
 	e, v, do := newVolumeFixture(t)
 	n := e.m.Nodes[0]
 	if err := checkArchivable(t.Context(), v, n, do.Step); err != nil {
-		t.Errorf("a volume that can be written: %v", err)
+		t.Errorf("writable volume: %v", err)
 	}
 	if entries, err := os.ReadDir(v.mount); err != nil || len(entries) != 3 {
-		t.Errorf("trying left %v, %v", entries, err)
+		t.Errorf("directory entries after the check: %v, %v", entries, err)
 	}
 	v.readOnly = true
 	if err := checkArchivable(t.Context(), v, n, do.Step); err == nil || !strings.Contains(err.Error(), "was not stopped") {
-		t.Errorf("a volume that cannot: %v", err)
+		t.Errorf("read-only volume: %v", err)
 	}
 	h := &host{runs: true, breaks: map[string][]error{"mkdir": {errBecomeDenied, errBecomeDenied}}}
 	stop := task(plan.Stop, "stop")
 	stop.Step = plan.Step{Kind: plan.StopControllers, Actions: []plan.Action{{Kind: plan.Archive, Node: &n.ID, Path: "/d", Argv: []string{"mv", "/d", "/d.aside"}}}}
 	if _, err := h.on().stop(t.Context(), stop); err == nil || slices.Contains(h.heard, "stop") {
-		t.Errorf("%v; the node was told %v", err, h.heard)
+		t.Errorf("got error %v and commands %v, want an error and no stop", err, h.heard)
 	}
 }
 
@@ -119,6 +119,6 @@ func TestStop_PermanentStopDoesNotWaitForShutdownMessage(t *testing.T) {
 	s.Keep("/", "kafka:secret")
 	h.runs, h.heard = true, nil
 	if _, err := e.stop(t.Context(), stop); err == nil || slices.Contains(h.heard, "stop") {
-		t.Errorf("%v; told %v although ZooKeeper would refuse the rest", err, h.heard)
+		t.Errorf("got error %v and commands %v, want no stop when ZooKeeper would reject the later steps", err, h.heard)
 	}
 }

@@ -81,7 +81,7 @@ func TestStop_HostHangsDuringShutdown(t *testing.T) {
 			e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: &hungHost{tailDelay: tailDelay}}}
 			res, err := e.stop(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
 			if err != nil || res.Unclean {
-				t.Errorf("its log hangs for %s: %+v, %v", tailDelay, res, err)
+				t.Errorf("server log delayed by %s: %+v, %v", tailDelay, res, err)
 			}
 		})
 	}
@@ -124,11 +124,11 @@ func TestStop_StopsActivatingUnit(t *testing.T) {
 				m.Gates.StepTimeout = time.Minute
 				e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: &noProcessHost{r}}}
 				if err := e.noneRuns(t.Context()); (err != nil) != stopped {
-					t.Errorf("%s by %s: znodes may be deleted: %v", state, running[0], err)
+					t.Errorf("%s unit checked with %s: noneRuns returned %v", state, running[0], err)
 				}
 				_, err := e.stop(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
 				if err != nil || slices.Contains(r.commands, "stop") != stopped {
-					t.Errorf("%s by %s: told %v, %v", state, running[0], r.commands, err)
+					t.Errorf("%s unit checked with %s: commands %v, error %v", state, running[0], r.commands, err)
 				}
 			})
 		}

@@ -55,7 +55,7 @@ func TestInstall_PreservesPropertiesFile(t *testing.T) {
 func TestStart_RequiresPlannedPropertiesFile(t *testing.T) {
 	e, task, dir := newInstallFixture(t, "ln -sfn nowhere kafka")
 	if _, err := e.Do(t.Context(), task); err == nil {
-		t.Fatal("installed")
+		t.Fatal("install succeeded, want an error")
 	}
 	task.Restore, task.Action = true, plan.Action{Kind: plan.Start, Node: task.Action.Node, Argv: []string{"touch", dir + "/started"}}
 	_, err := e.Do(t.Context(), task)

@@ -131,29 +131,29 @@ func TestSetOwnership_UsesControllerUser(t *testing.T) {
 		file    string
 		want    []string
 	}{
-		{"a unit's user", "", systemctl, kafkaUser(map[string]string{"systemctl show": fmt.Sprintf(unit, "", "kafka")}), rootOwned, []string{fileChown, dirChown}},
-		{"a unit's group", "", systemctl, kafkaUser(map[string]string{"systemctl show": fmt.Sprintf(unit, "kafka-etc", "kafka")}), rootOwned,
+		{"unit user", "", systemctl, kafkaUser(map[string]string{"systemctl show": fmt.Sprintf(unit, "", "kafka")}), rootOwned, []string{fileChown, dirChown}},
+		{"unit group", "", systemctl, kafkaUser(map[string]string{"systemctl show": fmt.Sprintf(unit, "kafka-etc", "kafka")}), rootOwned,
 			[]string{"990:77 /etc/kafka/controller.properties", "-h -R 990:77 " + metadata + "/."}},
-		{"sudo allows only to start and stop", "", append([]string{"sudo", "-n"}, systemctl...), kafkaUser(map[string]string{"systemctl show": fmt.Sprintf(unit, "", "kafka")}), rootOwned, []string{fileChown, dirChown}},
-		{"a file that it can read stays as it is", "", systemctl, kafkaUser(map[string]string{"systemctl show": fmt.Sprintf(unit, "", "kafka")}), "0 500 640", []string{dirChown}},
-		{"root reads everything", "", systemctl, map[string]string{"systemctl show": fmt.Sprintf(unit, "", "")}, rootOwned, nil},
-		{"a unit of the user's own manager", "", []string{"systemctl", "--user", "start", "kafka"}, nil, rootOwned, nil},
-		{"a command that names no manager", "", []string{"/opt/start-kafka"}, nil, rootOwned, nil},
-		{"migrations.yaml wins", "1234:5678", systemctl, kafkaUser(map[string]string{"systemctl show": fmt.Sprintf(unit, "", "kafka")}), rootOwned,
+		{"sudo allows only start and stop", "", append([]string{"sudo", "-n"}, systemctl...), kafkaUser(map[string]string{"systemctl show": fmt.Sprintf(unit, "", "kafka")}), rootOwned, []string{fileChown, dirChown}},
+		{"readable file is unchanged", "", systemctl, kafkaUser(map[string]string{"systemctl show": fmt.Sprintf(unit, "", "kafka")}), "0 500 640", []string{dirChown}},
+		{"unit runs as root", "", systemctl, map[string]string{"systemctl show": fmt.Sprintf(unit, "", "")}, rootOwned, nil},
+		{"systemd user unit", "", []string{"systemctl", "--user", "start", "kafka"}, nil, rootOwned, nil},
+		{"start command without a service manager", "", []string{"/opt/start-kafka"}, nil, rootOwned, nil},
+		{"migrations.yaml takes precedence", "1234:5678", systemctl, kafkaUser(map[string]string{"systemctl show": fmt.Sprintf(unit, "", "kafka")}), rootOwned,
 			[]string{"1234:5678 /etc/kafka/controller.properties", "-h -R 1234:5678 " + metadata + "/."}},
-		{"a container's number", "", docker, map[string]string{"docker inspect": "1000", "docker cp": tar}, rootOwned,
+		{"numeric container user", "", docker, map[string]string{"docker inspect": "1000", "docker cp": tar}, rootOwned,
 			[]string{"1000:1001 /etc/kafka/controller.properties", "-h -R 1000:1001 " + metadata + "/."}},
-		{"a container whose group is root's", "", docker, map[string]string{"docker inspect": "1000:0"}, rootOwned, []string{"-h -R 1000:0 " + metadata + "/."}},
-		{"a container's name, as it is inside", "", docker, map[string]string{"docker inspect": "appuser", "docker cp": tar, "id -u appuser": "7"}, rootOwned,
+		{"container with the root group", "", docker, map[string]string{"docker inspect": "1000:0"}, rootOwned, []string{"-h -R 1000:0 " + metadata + "/."}},
+		{"user name is resolved inside the container", "", docker, map[string]string{"docker inspect": "appuser", "docker cp": tar, "id -u appuser": "7"}, rootOwned,
 			[]string{"1000:1001 /etc/kafka/controller.properties", "-h -R 1000:1001 " + metadata + "/."}},
-		{"a container that runs as root", "", docker, map[string]string{"docker inspect": ""}, rootOwned, nil},
+		{"container runs as root", "", docker, map[string]string{"docker inspect": ""}, rootOwned, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			for _, kind := range []plan.ActionKind{plan.FormatDirs, plan.Start} { // already formatted, possibly by an earlier release
 				m := &ownershipHost{uid: "0", outputs: tt.outputs, files: map[string]string{"/etc/kafka/controller.properties": tt.file}}
 				e, task := m.newProvisionStep(tt.user, tt.start...)
 				if _, err := e.Do(t.Context(), task(kind)); err != nil || !slices.Equal(m.changes, tt.want) {
-					t.Errorf("%s: given %q, %v; want %q", kind, m.changes, err, tt.want)
+					t.Errorf("%s: got changes %q, %v; want %q", kind, m.changes, err, tt.want)
 				}
 			}
 		})
@@ -169,12 +169,12 @@ func TestCheckOwnership_RejectsUnreadableFile(t *testing.T) {
 		outputs            map[string]string
 		want               string // error substring; empty if the write succeeds
 	}{
-		{"root gives it away", "0", "0 0 755", unitWithUser("kafka"), ""},
-		{"the node's own user", "990", "990 991 755", unitWithUser("kafka"), ""},
-		{"somebody else", "1007", "1007 1007 755", unitWithUser("kafka"), "which cannot change file ownership. Nothing"},
-		{"somebody else, in a folder whose group it shares", "1007", "0 500 2775", unitWithUser("kafka"), ""},
-		{"a user that does not exist", "0", "0 0 755", unitWithUser("kafak"), "host: create the"},
-		{"a user that exists only while the unit runs", "0", "0 0 755", map[string]string{"systemctl show": "LoadState=loaded\nUser=k\nDynamicUser=yes"}, "DynamicUser=yes"},
+		{"root can change ownership", "0", "0 0 755", unitWithUser("kafka"), ""},
+		{"same user as the node", "990", "990 991 755", unitWithUser("kafka"), ""},
+		{"different user", "1007", "1007 1007 755", unitWithUser("kafka"), "which cannot change file ownership. Nothing"},
+		{"different user in a setgid directory with a shared group", "1007", "0 500 2775", unitWithUser("kafka"), ""},
+		{"nonexistent user", "0", "0 0 755", unitWithUser("kafak"), "host: create the"},
+		{"systemd dynamic user", "0", "0 0 755", map[string]string{"systemctl show": "LoadState=loaded\nUser=k\nDynamicUser=yes"}, "DynamicUser=yes"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			m := &ownershipHost{uid: tt.uid, outputs: tt.outputs, files: map[string]string{"/etc/kafka": tt.dirPerm}}
@@ -194,7 +194,7 @@ func TestSetOwnership_OnlyDuringProvisioning(t *testing.T) {
 	start := task(plan.Start)
 	start.Step.Kind = plan.Roll
 	if _, err := e.Do(t.Context(), start); err != nil || len(m.changes) > 0 {
-		t.Errorf("given %q, %v", m.changes, err)
+		t.Errorf("got changes %q, %v; want none", m.changes, err)
 	}
 }
 
@@ -204,7 +204,7 @@ func TestSetOwnership_RetriesAfterConnectionLoss(t *testing.T) {
 			m := &ownershipHost{uid: "0", outputs: kafkaUser(nil), files: map[string]string{"/etc/kafka/controller.properties": rootOwned}, connErrs: connErrs}
 			e, task := m.newProvisionStep("kafka", "systemctl", "start", "kafka-controller")
 			if _, err := e.Do(t.Context(), task(plan.FormatDirs)); err != nil || !slices.Contains(m.changes, fileChown) || !slices.Contains(m.changes, dirChown) {
-				t.Errorf("%v: given %q, %v", connErrs, m.changes, err)
+				t.Errorf("%v: got changes %q, %v", connErrs, m.changes, err)
 			}
 		})
 	}
@@ -221,7 +221,7 @@ func TestAccountFor_QueriesOncePerStep(t *testing.T) {
 		do := task(tt.kind)
 		do.Try = tt.try
 		if _, err := e.Do(t.Context(), do); err != nil || m.queries != tt.queries {
-			t.Errorf("%s, try %d: asked %d times, want %d (%v)", tt.kind, tt.try, m.queries, tt.queries, err)
+			t.Errorf("%s, attempt %d: got %d queries, want %d (%v)", tt.kind, tt.try, m.queries, tt.queries, err)
 		}
 	}
 }

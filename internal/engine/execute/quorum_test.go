@@ -63,7 +63,7 @@ func runStepsTwice(t *testing.T, q *Quorum) error {
 			}
 		}
 	}
-	return errors.New("nobody is started")
+	return errors.New("the plan has no start step")
 }
 
 func TestRecovery_StepsAreIdempotent(t *testing.T) {
@@ -82,7 +82,7 @@ func TestRecovery_StepsAreIdempotent(t *testing.T) {
 			t.Errorf("%s: the seed has %+v at %s, %v", name, f, f.Position(), err)
 		}
 		if backup, err := os.ReadFile(filepath.Join(q.Plan.Places[1].Keep, "test-backup-1", kraftlog.Folder, kraftlog.SegmentName(0))); !bytes.Equal(backup, logs[0].Bytes) {
-			t.Errorf("%s: the backup is not the log as it was: %v", name, err)
+			t.Errorf("%s: the backup differs from the original metadata log: %v", name, err)
 		}
 	}
 }
@@ -106,7 +106,7 @@ func TestRecovery_StopsWhenPreconditionsChange(t *testing.T) {
 			t.Errorf("%v, want %q", err, want)
 		}
 		if _, err := os.Stat(q.Plan.Places[1].Keep); err == nil && len(q.Plan.Off) > 0 {
-			t.Error("a survivor was touched while a lost node answers")
+			t.Error("a surviving controller was modified while a lost controller was reachable")
 		}
 	}
 }

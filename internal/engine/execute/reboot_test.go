@@ -48,14 +48,14 @@ func TestEnable_StartsControllerAtBoot(t *testing.T) {
 		wantCommand string
 		fails       bool
 	}{
-		{"a unit that nobody enabled", systemctl, "disabled", false, "sudo -n systemctl enable kafka-controller", false},
-		{"one that is enabled, perhaps by hand", systemctl, "enabled", true, "", false},
-		{"one that may not be enabled", systemctl, "disabled", true, "", true},
-		{"one without [Install]", systemctl, "static", true, "", false},
-		{"one that a generator made", systemctl, "generated", true, "", false},
-		{"one that is linked", systemctl, "linked", true, "", false},
-		{"a container", docker, "no", false, "docker update --restart=unless-stopped c1", false},
-		{"a container with a policy of its own", docker, "always", false, "", false},
+		{"disabled unit", systemctl, "disabled", false, "sudo -n systemctl enable kafka-controller", false},
+		{"already enabled unit", systemctl, "enabled", true, "", false},
+		{"enable command is rejected", systemctl, "disabled", true, "", true},
+		{"unit without [Install]", systemctl, "static", true, "", false},
+		{"generated unit", systemctl, "generated", true, "", false},
+		{"linked unit", systemctl, "linked", true, "", false},
+		{"container without a restart policy", docker, "no", false, "docker update --restart=unless-stopped c1", false},
+		{"container with a restart policy", docker, "always", false, "", false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := &supervisedHost{state: tt.state, refuses: tt.refuses}
@@ -67,7 +67,7 @@ func TestEnable_StartsControllerAtBoot(t *testing.T) {
 			do.Action.Argv = m.Enable()
 			res, err := e.Do(t.Context(), do)
 			if err != nil != tt.fails || strings.Join(s.changes, "; ") != tt.wantCommand || err == nil && res.Detail == "" {
-				t.Errorf("given %q, %+v, %v", s.changes, res, err)
+				t.Errorf("got commands %q, result %+v, error %v", s.changes, res, err)
 			}
 		})
 	}
@@ -82,7 +82,7 @@ func TestEnable_RetriesAfterConnectionLoss(t *testing.T) {
 			do := task(plan.Enable)
 			do.Action.Argv = []string{"systemctl", "enable", "kafka-controller"}
 			if _, err := e.Do(t.Context(), do); err != nil || len(s.changes) == 0 {
-				t.Errorf("%v: given %q, %v", connErr, s.changes, err)
+				t.Errorf("%v: got commands %q, %v", connErr, s.changes, err)
 			}
 		})
 	}

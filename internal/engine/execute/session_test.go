@@ -39,7 +39,7 @@ func TestStart_WaitsForOldSessionToExpire(t *testing.T) {
 		reports = append(reports, text)
 		if text != "" {
 			if slices.Contains(h.heard, "start") {
-				t.Error("it was started beside its old session")
+				t.Error("the broker was started before its old session expired")
 			}
 			s.Delete("/brokers/ids/7")
 		}
@@ -47,10 +47,10 @@ func TestStart_WaitsForOldSessionToExpire(t *testing.T) {
 	do := task(plan.Start, "start")
 	do.Step.Mode, do.Report = cluster.ZK, report
 	if _, err := e.start(t.Context(), do); err != nil || !slices.Contains(h.heard, "start") {
-		t.Errorf("%v; the node was told %v", err, h.heard)
+		t.Errorf("got error %v and commands %v, want a successful start", err, h.heard)
 	}
 	if len(reports) != 2 || reports[1] != "" {
-		t.Errorf("the status said %q, want what is waited for, and its end", reports)
+		t.Errorf("got progress reports %q, want a wait message and then an empty report", reports)
 	}
 }
 

@@ -33,10 +33,10 @@ func TestZNodes_RemovesCanaryChangeNotifications(t *testing.T) {
 		return len(names)
 	}
 	if n := remaining(); n != 3 {
-		t.Errorf("%d notices at once, want all: brokers have not read them yet", n)
+		t.Errorf("got %d notifications, want all 3 until brokers have had time to read them", n)
 	}
-	until(t, "ours are gone", func() bool { return remaining() == 1 })
+	until(t, "the canary's notifications are deleted", func() bool { return remaining() == 1 })
 	if exists, _, err := z.conn.Exists("/config/changes/config_change_0000000002"); !exists || err != nil {
-		t.Errorf("somebody else's notice is there: %v, %v", exists, err)
+		t.Errorf("another topic's notification must be kept: exists %v, error %v", exists, err)
 	}
 }

@@ -27,13 +27,13 @@ func TestGateCommand_RunsForEachBatch(t *testing.T) {
 		}
 	}
 	if got := resultFor(1); got.Exit != 0 || got.Said != "of 1" {
-		t.Errorf("of broker 1: %+v", got)
+		t.Errorf("result for broker 1: %+v", got)
 	}
 	if got := resultFor(2, 3); got.Exit != 1 || got.Said != "of 2,3" {
-		t.Errorf("of brokers 2 and 3: %+v", got)
+		t.Errorf("result for brokers 2 and 3: %+v", got)
 	}
 	if f := o.Round(t.Context(), Want{}).Own; f.Known() {
-		t.Error("asked although no batch is next")
+		t.Error("got a gate command result although no batch is pending")
 	}
 	closed(t, o)
 }

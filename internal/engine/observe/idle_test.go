@@ -47,13 +47,13 @@ func TestIdlePoll_RunsNoCommands(t *testing.T) {
 		return strings.Count(server.Log(), "Starting session") - before
 	}
 	want := Want{Files: true, Meta: true, Lines: []int32{n.ID}, Rest: true}
-	t.Logf("the first 3 rounds gave the host %d commands", sessions(3, want))
+	t.Logf("the first 3 polls ran %d commands on the host", sessions(3, want))
 	if n := sessions(20, want); n != 0 {
-		t.Errorf("20 rounds at rest gave the host %d commands", n)
+		t.Errorf("20 idle polls ran %d commands on the host, want 0", n)
 	}
 	want.Rest = false
 	if n := sessions(5, want); n != 5 {
-		t.Errorf("5 rounds of a step gave the host %d commands, want the running command in each", n)
+		t.Errorf("5 polls during a step ran %d commands on the host, want one per poll", n)
 	}
 }
 
@@ -71,20 +71,20 @@ func TestIdlePoll_RunsNoCommandsForStoppedUnit(t *testing.T) {
 		before := strings.Count(server.Log(), "Starting session")
 		for range polls {
 			if running, known := o.Round(t.Context(), Want{Rest: true}).Running[n.ID].Get(); running || !known {
-				t.Errorf("runs %v, known %v", running, known)
+				t.Errorf("running %v, known %v", running, known)
 			}
 		}
 		return strings.Count(server.Log(), "Starting session") - before
 	}
 	if countSessions(3) == 0 {
-		t.Fatal("the host's log names no session, so the test proves nothing")
+		t.Fatal("the sshd log shows no sessions, so commands cannot be counted")
 	}
 	quiet := false
 	for range 10 { // other tests start Java processes too
 		quiet = quiet || countSessions(20) == 0
 	}
 	if !quiet {
-		t.Error("no 20 rounds at rest gave the host no command")
+		t.Error("every series of 20 idle polls ran a command on the host")
 	}
 	sshtest.Kafka(t, "relative.properties")
 	noticed := false
@@ -94,6 +94,6 @@ func TestIdlePoll_RunsNoCommandsForStoppedUnit(t *testing.T) {
 		}
 	}
 	if !noticed {
-		t.Error("a Java process began, and nobody asked again")
+		t.Error("the node was not checked again after a Java process started")
 	}
 }

@@ -70,12 +70,12 @@ func TestPoll_ReachesAllBrokersOfLargeHighLatencyCluster(t *testing.T) {
 					Source() string
 				}{snapshot.Metadata, snapshot.Reassigning, snapshot.MinISR} {
 					if !f.Known() {
-						t.Errorf("round %d: %s: %s", round, f.Source(), f.Cause())
+						t.Errorf("poll %d: %s: %s", round, f.Source(), f.Cause())
 					}
 				}
 				for _, n := range m.Nodes {
 					if api, named := snapshot.API[n.ID], snapshot.Named[n.ID]; !api.Known() || !named.Known() {
-						t.Errorf("round %d, broker %d: %s; %s", round, n.ID, api.Cause(), named.Cause())
+						t.Errorf("poll %d, broker %d: %s; %s", round, n.ID, api.Cause(), named.Cause())
 					}
 				}
 			}

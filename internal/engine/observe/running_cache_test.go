@@ -83,38 +83,38 @@ func TestRunningFact_MatchesProcessByCgroup(t *testing.T) {
 		processes           []string
 		periods             []period
 	}{
-		{"a stopped unit", "sudo -n systemctl start kafka", "ssh", 3, []string{"7 " + otherCgroup}, []period{
+		{"stopped unit", "sudo -n systemctl start kafka", "ssh", 3, []string{"7 " + otherCgroup}, []period{
 			{"first", nil, 1, 1},
-			{"at rest", nil, 8, cached},
-			{"a second signal each ten minutes", nil, 30, 3},
-			{"another's process ends", func(m *managedHost) { m.setProcesses() }, 1, cached},
-			{"another's process begins", func(m *managedHost) { m.setProcesses("9 " + otherCgroup) }, 1, 1},
-			{"the shell fails", func(m *managedHost) { m.shellDown = true }, 1, uncached},
-			{"the shell is back", func(m *managedHost) { m.shellDown = false }, 1, 1},
-			{"another shell", func(m *managedHost) { m.java.Life++ }, 1, 1},
-			{"it starts", startUnit, 1, 1},
-			{"it runs", nil, 60, cached},
-			{"it ends", func(m *managedHost) { m.exit = 3; m.setProcesses("7 " + otherCgroup) }, 1, 1},
+			{"idle", nil, 8, cached},
+			{"rechecked every ten minutes", nil, 30, 3},
+			{"unrelated process exits", func(m *managedHost) { m.setProcesses() }, 1, cached},
+			{"unrelated process starts", func(m *managedHost) { m.setProcesses("9 " + otherCgroup) }, 1, 1},
+			{"watcher shell fails", func(m *managedHost) { m.shellDown = true }, 1, uncached},
+			{"watcher shell recovers", func(m *managedHost) { m.shellDown = false }, 1, 1},
+			{"watcher shell is replaced", func(m *managedHost) { m.java.Life++ }, 1, 1},
+			{"unit starts", startUnit, 1, 1},
+			{"unit keeps running", nil, 60, cached},
+			{"unit stops", func(m *managedHost) { m.exit = 3; m.setProcesses("7 " + otherCgroup) }, 1, 1},
 		}},
-		{"a unit that starts while its command says no", "systemctl start kafka", "ssh", 3, nil, []period{
+		{"unit starts while the command reports it as stopped", "systemctl start kafka", "ssh", 3, nil, []period{
 			{"first", func(m *managedHost) { m.beforeReturn = func(m *managedHost) { m.setProcesses("8 " + otherCgroup) } }, 1, 2},
 		}},
-		{"a unit whose process is not ready", "systemctl start kafka", "local", 3, []string{"8 " + kafkaCgroup}, []period{{"first", nil, 1, uncached}}},
-		{"a stopped unit elsewhere", "systemctl -H b2 start kafka", "ssh", 3, nil, []period{{"first", nil, 1, uncached}}},
-		{"a unit with two processes", "systemctl start kafka", "ssh", 0, []string{"7 " + kafkaCgroup, "8 " + kafkaCgroup}, []period{{"first", nil, 1, uncached}}},
-		{"a container", "docker start kafka", "ssh", 0, []string{"8 :/system.slice/docker-" + testContainerID + ".scope"}, []period{
+		{"unit whose process is not ready", "systemctl start kafka", "local", 3, []string{"8 " + kafkaCgroup}, []period{{"first", nil, 1, uncached}}},
+		{"stopped unit on another host", "systemctl -H b2 start kafka", "ssh", 3, nil, []period{{"first", nil, 1, uncached}}},
+		{"unit with two processes", "systemctl start kafka", "ssh", 0, []string{"7 " + kafkaCgroup, "8 " + kafkaCgroup}, []period{{"first", nil, 1, uncached}}},
+		{"container", "docker start kafka", "ssh", 0, []string{"8 :/system.slice/docker-" + testContainerID + ".scope"}, []period{
 			{"first", nil, 1, 2},
-			{"at rest", nil, 60, cached},
-			{"made anew", func(m *managedHost) { m.id = strings.Repeat("2", 64); m.setProcesses("9 :/docker/" + m.id) }, 1, 2},
+			{"idle", nil, 60, cached},
+			{"container is recreated", func(m *managedHost) { m.id = strings.Repeat("2", 64); m.setProcesses("9 :/docker/" + m.id) }, 1, 2},
 		}},
-		{"a container elsewhere", "docker start kafka", "ssh", 0, []string{"8 :/docker/" + strings.Repeat("3", 64)}, []period{
+		{"container on another host", "docker start kafka", "ssh", 0, []string{"8 :/docker/" + strings.Repeat("3", 64)}, []period{
 			{"first", nil, 1, uncached + 1},
-			{"asked for its id each ten minutes", nil, 10, 76},
+			{"ID is queried every ten minutes", nil, 10, 76},
 		}},
-		{"a container that does not say its id", "docker start kafka", "ssh", 0, []string{"8 :/docker/" + testContainerID}, []period{
+		{"container with an unknown ID", "docker start kafka", "ssh", 0, []string{"8 :/docker/" + testContainerID}, []period{
 			{"first", func(m *managedHost) { m.id = "" }, 1, uncached + 1},
 		}},
-		{"a stopped container", "docker start kafka", "ssh", 1, nil, []period{{"first", nil, 1, uncached}}},
+		{"stopped container", "docker start kafka", "ssh", 1, nil, []period{{"first", nil, 1, uncached}}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -133,7 +133,7 @@ func TestRunningFact_MatchesProcessByCgroup(t *testing.T) {
 					for range p.minutes * 30 {
 						f := o.Round(t.Context(), Want{Rest: true}).Running[1]
 						if running, known := f.Get(); !known || running != (host.exit == 0) || time.Since(f.Begun()) > m.Gates.MaxFactAge/2+time.Second {
-							t.Fatalf("%s: runs %v, known %v, %s old", p.what, running, known, time.Since(f.Begun()))
+							t.Fatalf("%s: running %v, known %v, age %s", p.what, running, known, time.Since(f.Begun()))
 						}
 						time.Sleep(2 * time.Second)
 					}
@@ -146,7 +146,7 @@ func TestRunningFact_MatchesProcessByCgroup(t *testing.T) {
 					o.Round(t.Context(), Want{})
 				}
 				if len(host.runs) != 5 {
-					t.Errorf("%d commands in 5 rounds of a step, want 5", len(host.runs))
+					t.Errorf("%d commands in 5 polls during a step, want 5", len(host.runs))
 				}
 				closed(t, o)
 			})

@@ -62,16 +62,16 @@ func TestRunningFact_IsCachedWhileIdle(t *testing.T) {
 			maxCommands  int32
 			oldest       time.Duration
 		}{
-			{"a step is open", true, true, Want{}, 30, 0},
-			{"at rest without a process to watch", false, false, Want{Rest: true}, 8, 8 * time.Second},
-			{"at rest with a process that lives", true, true, Want{Rest: true}, 1, 0},
-			{"at rest with one that ends again and again", true, false, Want{Rest: true}, 30, 0},
+			{"step in progress", true, true, Want{}, 30, 0},
+			{"idle without a process to watch", false, false, Want{Rest: true}, 8, 8 * time.Second},
+			{"idle with a running process", true, true, Want{Rest: true}, 1, 0},
+			{"idle with a process that exits repeatedly", true, false, Want{Rest: true}, 30, 0},
 		} {
 			found.Store(tt.found)
 			lives.Store(tt.lives)
 			time.Sleep(time.Minute)
 			if n, oldest := pollForMinute(tt.want); n > tt.maxCommands || oldest > tt.oldest || !tt.lives && tt.found && n < tt.maxCommands {
-				t.Errorf("%s: %d commands in 30 rounds and answers %s old, want %d and %s", tt.name, n, oldest, tt.maxCommands, tt.oldest)
+				t.Errorf("%s: %d commands in 30 polls and results up to %s old, want %d and %s", tt.name, n, oldest, tt.maxCommands, tt.oldest)
 			}
 		}
 		closed(t, o)

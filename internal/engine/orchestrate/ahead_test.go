@@ -32,20 +32,20 @@ func TestRoll_RestartsBrokersUnaffectedBySlowReplicaFirst(t *testing.T) {
 			return r.onward(st)
 		})
 		if !ok || !reported {
-			t.Errorf("%s %q; said who waits and who goes: %t", last.RunStatus, last.Detail, reported)
+			t.Errorf("%s %q; status reported the new restart order: %t", last.RunStatus, last.Detail, reported)
 		}
 		if diff := cmp.Diff([]int32{5, 6, 7, 8, 9}, restartedBrokers(t, s)); diff != "" {
-			t.Errorf("restarted while broker 3 is behind (-want +got):\n%s", diff)
+			t.Errorf("brokers restarted while broker 3 is out of the ISR (-want +got):\n%s", diff)
 		}
 		c.Lag(3, false)
 		ok, last = r.forth(turn{offered: cluster.Hybrid})
 		if violations := c.Violations(); !ok || len(violations) > 0 {
-			t.Errorf("%s %q, rules broken: %v", last.RunStatus, last.Detail, violations)
+			t.Errorf("%s %q, violations: %v", last.RunStatus, last.Detail, violations)
 		}
 		all := restartedBrokers(t, s)
 		slices.Sort(all)
 		if diff := cmp.Diff([]int32{1, 2, 3, 4, 5, 6, 7, 8, 9}, all); diff != "" {
-			t.Errorf("restarted in the end (-want +got):\n%s", diff)
+			t.Errorf("all restarted brokers (-want +got):\n%s", diff)
 		}
 	})
 }

@@ -17,7 +17,7 @@ func requireRefusal(t *testing.T, err error, code string) *orchestrate.Refusal {
 	t.Helper()
 	var r *orchestrate.Refusal
 	if !errors.As(err, &r) || r.Code != code {
-		t.Fatalf("got %v, want a refusal %s", err, code)
+		t.Fatalf("got %v, want a rejection with code %s", err, code)
 	}
 	return r
 }
@@ -51,10 +51,10 @@ func TestApproval_OperatorCannotApproveFinalizeOrRevert(t *testing.T) {
 		revert := requireRefusal(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load}), "no-digest")
 		requireRefusal(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load, Digest: revert.Plan.Digest}), "role")
 		if now := r.m.Status(); now.RunStatus != status.NeedsApproval {
-			t.Fatalf("something was started: %s", now.Headline)
+			t.Fatalf("a rejected command started a plan: %s", now.Headline)
 		}
 		if err := as(config.Approver, orchestrate.Command{Verb: orchestrate.Advance, Digest: s.Plan.Digest}); err != nil {
-			t.Errorf("an approver: %v", err)
+			t.Errorf("the approver was rejected: %v", err)
 		}
 	})
 }
@@ -88,7 +88,7 @@ func TestApproval_FinalizeRequiresTwoUsers(t *testing.T) {
 		}
 		// The first approval survives a restart of the service.
 		if first := fold(t, s).Agreed; first == nil || first.By != "ann" || first.From != "10.0.0.7" {
-			t.Fatalf("the journal tells of %+v", first)
+			t.Fatalf("first approval in the journal: %+v", first)
 		}
 		if err := doAsApprover(t, r, "bob", approve); err != nil {
 			t.Fatal(err)
@@ -97,7 +97,7 @@ func TestApproval_FinalizeRequiresTwoUsers(t *testing.T) {
 			t.Errorf("after bob: %s, %s, approvals %+v", now.RunStatus, now.Headline, now.Approvals)
 		}
 		if run := fold(t, s).Run; run == nil || run.Actor != "bob" {
-			t.Errorf("the journal tells of the run %+v", run)
+			t.Errorf("run in the journal: %+v", run)
 		}
 	})
 }
@@ -149,7 +149,7 @@ func TestApproval_ExpiresWhenDigestChanges(t *testing.T) {
 			t.Fatal(err)
 		}
 		if now := r.m.Status(); now.RunStatus != status.NeedsApproval || !now.Approvals.By("bob") || now.Approvals.By("ann") {
-			t.Errorf("bob alone: %s, approvals %+v", now.RunStatus, now.Approvals)
+			t.Errorf("after only bob approved: %s, approvals %+v", now.RunStatus, now.Approvals)
 		}
 	})
 }

@@ -27,12 +27,12 @@ func TestStatus_ReportsControllerFaultBeforeWaitingBroker(t *testing.T) {
 		}
 		st = d.blocked(30 * time.Minute)
 		if !strings.Contains(st.Blocked.What, ": no-controller-fault fail: controller 300") || !strings.Contains(st.Blocked.ToDo, "a number that Kafka cannot parse") {
-			t.Errorf("blocked by %q\nto do %q", st.Blocked.What, st.Blocked.ToDo)
+			t.Errorf("blocked by %q\naction %q", st.Blocked.What, st.Blocked.ToDo)
 		}
 		d.c.FailLeaders("")
 		d.retry()
 		if ok, last := d.r.follow(30 * time.Minute); !ok {
-			t.Errorf("not finished after the setting was mended: %q", last.Detail)
+			t.Errorf("not finished after the config was fixed: %q", last.Detail)
 		}
 	})
 }

@@ -28,15 +28,15 @@ func testDroppedConfigs(t *testing.T, mode cluster.Mode, stops int) {
 			t.Errorf("headline %q", st.Detail)
 		}
 		if n := d.performed("stop-2"); n != stops {
-			t.Errorf("broker 2 was stopped %d times, want %d: once for each roll and once more", n, stops)
+			t.Errorf("broker 2 was stopped %d times, want %d: once per rolling restart and once more", n, stops)
 		}
 		time.Sleep(time.Minute)
 		if d.c.Serves(2) {
-			t.Error("it was started again by itself")
+			t.Error("broker 2 was restarted without a retry")
 		}
 		d.retry()
 		if ok, last := d.r.follow(30 * time.Minute); !ok || d.c.Starts()[2] != 4 || len(d.c.Violations()) > 0 {
-			t.Errorf("finished %t: %q; starts %v; rules broken: %v", ok, last.Detail, d.c.Starts(), d.c.Violations())
+			t.Errorf("finished %t: %q; starts %v; violations: %v", ok, last.Detail, d.c.Starts(), d.c.Violations())
 		}
 	})
 }
@@ -63,11 +63,11 @@ func TestDynamicConfigs_ChangeDuringRollRebuildsPlan(t *testing.T) {
 		d.retry()
 		ok, last := d.r.follow(30 * time.Minute)
 		if violations := d.c.Violations(); !ok || len(violations) > 0 {
-			t.Errorf("finished %t: %q; rules broken: %v\n%s", ok, last.Detail, violations, tail(d.s, 20))
+			t.Errorf("finished %t: %q; violations: %v\n%s", ok, last.Detail, violations, tail(d.s, 20))
 		}
 		for _, id := range []int32{1, 2, 3} {
 			if file, err := d.s.Get(d.c.End().Files[id]); err != nil || !strings.Contains(string(file), "log.retention.ms=-1\n") {
-				t.Errorf("broker %d has, %v,\n%s", id, err, file)
+				t.Errorf("the file of broker %d does not set unlimited retention (error %v):\n%s", id, err, file)
 			}
 		}
 	})

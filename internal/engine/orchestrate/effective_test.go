@@ -30,7 +30,7 @@ func (d *dying) awaitGateFailure(gate, want string) status.Gate {
 			return g
 		}
 	}
-	d.t.Fatalf("no gate %s says %q:\n%s", gate, want, notPassing(d.r.m.Status()))
+	d.t.Fatalf("gate %s does not report %q:\n%s", gate, want, notPassing(d.r.m.Status()))
 	return status.Gate{}
 }
 
@@ -40,7 +40,7 @@ func TestRoll_StopsAtFirstBrokerThatLostAConfig(t *testing.T) {
 		defer d.r.end()
 		g := d.awaitGateFailure(gates.SettingsInForce, `log.retention.ms was "-1" and is "604800000" on broker 1, although /config/brokers/<default> specifies a different value`)
 		if !strings.Contains(g.ToDo, "--entity-name 1 --alter --add-config log.retention.ms=-1") {
-			t.Errorf("to do: %s", g.ToDo)
+			t.Errorf("unexpected action: %s", g.ToDo)
 		}
 		time.Sleep(time.Minute)
 		if n := d.performed("stop-2") + d.performed("stop-3"); n != 0 {
@@ -48,7 +48,7 @@ func TestRoll_StopsAtFirstBrokerThatLostAConfig(t *testing.T) {
 		}
 		d.c.SetDynamic("log.retention.ms", "-1") // the remedy that the gate suggests
 		if ok, last := d.r.follow(30 * time.Minute); !ok || len(d.c.Violations()) > 0 {
-			t.Errorf("finished %t: %q; rules broken: %v", ok, last.Detail, d.c.Violations())
+			t.Errorf("finished %t: %q; violations: %v", ok, last.Detail, d.c.Violations())
 		}
 	})
 }

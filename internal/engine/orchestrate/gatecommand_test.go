@@ -33,19 +33,19 @@ func TestGateCommand_BlocksNextBatch(t *testing.T) {
 		d.awaitGateFailure(gates.OwnCommand, "the window is closed")
 		time.Sleep(time.Minute)
 		if d.performed("stop-2") != 0 {
-			t.Error("broker 2 was stopped against the operator's own command")
+			t.Error("broker 2 was stopped although the gate command failed")
 		}
 		exit.Store(2) // the result is unknown
 		time.Sleep(time.Minute)
 		if d.performed("stop-2") != 0 {
-			t.Error("broker 2 was stopped although the command did not say yes")
+			t.Error("broker 2 was stopped although the gate command's result was unknown")
 		}
 		exit.Store(0)
 		if ok, last := d.r.follow(30 * time.Minute); !ok || len(d.c.Violations()) > 0 {
-			t.Errorf("finished %t: %q; rules broken: %v", ok, last.Detail, d.c.Violations())
+			t.Errorf("finished %t: %q; violations: %v", ok, last.Detail, d.c.Violations())
 		}
 		if !ranForController.Load() {
-			t.Error("the command was never asked about a controller")
+			t.Error("the gate command never ran for a controller")
 		}
 	})
 }

@@ -49,7 +49,7 @@ func TestRecordRelisted_AdoptsOnlyControllerListChanges(t *testing.T) {
 		defer r.end()
 		blocked(t, r, "the properties file of broker 2")
 		if got := fold(t, s).Files; !maps.Equal(got, want) {
-			t.Errorf("the journal knows the files %v, want %v", got, want)
+			t.Errorf("the journal records the files %v, want %v", got, want)
 		}
 	})
 }

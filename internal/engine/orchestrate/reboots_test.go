@@ -60,14 +60,14 @@ func TestRebootCheck_ReportsDisabledNodesInEveryPhase(t *testing.T) {
 		defer func() { r.end() }()
 		isReported := func() bool { return strings.Contains(r.m.Status().Next, "systemctl enable kafka") }
 		if ok, last := r.until(status.NeedsApproval, time.Hour); !ok || a.change(0, false) > 0 {
-			t.Fatalf("%s; asked %d times before there are controllers", last.Detail, a.change(0, false))
+			t.Fatalf("%s; %d queries before the controllers were provisioned", last.Detail, a.change(0, false))
 		}
 		if finished, last := r.follow(2 * time.Hour); !finished {
 			t.Fatalf("not finished: %s", last.Detail)
 		}
 		time.Sleep(time.Minute)
 		if queries := a.change(0, false); queries != 5 {
-			t.Errorf("asked %d times, want once after each of five plans", queries)
+			t.Errorf("got %d queries, want one after each of the five plans", queries)
 		}
 		r.end()
 		a.change(c.Migration().Inventory().Controllers[0].ID, true)
@@ -76,17 +76,17 @@ func TestRebootCheck_ReportsDisabledNodesInEveryPhase(t *testing.T) {
 		a.change(c.Migration().Inventory().Controllers[0].ID, false)
 		time.Sleep(2 * time.Hour)
 		if !isReported() {
-			t.Errorf("another life, whose first question was not answered: %q", r.m.Status().Next)
+			t.Errorf("disabled controller is not reported after a service restart and a failed first query: %q", r.m.Status().Next)
 		}
 		a.change(0, false)
 		time.Sleep(10 * time.Minute)
 		if isReported() {
-			t.Errorf("somebody typed it: %q", r.m.Status().Next)
+			t.Errorf("controller is still reported after it was enabled: %q", r.m.Status().Next)
 		}
 		before := a.change(0, false)
 		time.Sleep(12 * time.Hour)
 		if more := a.change(0, false) - before; more > 0 {
-			t.Errorf("asked %d times more when all is well", more)
+			t.Errorf("got %d more queries although all nodes are enabled", more)
 		}
 	})
 }

@@ -40,14 +40,14 @@ func recallsTheSame(t *testing.T, s *simcluster.Store) {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(full, foldOn(t, state, entries[state.Seq:])); diff != "" {
-			t.Errorf("from %s at entry %d of %d (-all entries +that state):\n%s", name, state.Seq, len(entries), diff)
+			t.Errorf("replay from %s at entry %d of %d differs (-full +partial):\n%s", name, state.Seq, len(entries), diff)
 		}
 	}
 	if _, checkpoint := s.Checkpoint(); checkpoint != nil {
-		checkReplayFrom("the stored state", checkpoint)
+		checkReplayFrom("the stored checkpoint", checkpoint)
 	}
 	for _, data := range stored {
-		checkReplayFrom("a state", data)
+		checkReplayFrom("an intermediate checkpoint", data)
 	}
 }
 

@@ -37,12 +37,12 @@ func TestSeries_SurviveRestart(t *testing.T) {
 			}
 			return nil
 		}); !ok {
-			t.Fatalf("never soaked: %s", last.Detail)
+			t.Fatalf("the soak did not reach 60 s: %s", last.Detail)
 		}
 		r.end()
 		for i := 1; i < len(store.at)-1; i++ { // the last write happens at shutdown
 			if gap := store.at[i].Sub(store.at[i-1]); gap < time.Minute {
-				t.Errorf("written again after %s", gap)
+				t.Errorf("series were saved again after %s, want at least a minute", gap)
 			}
 		}
 		first := r.m.Series()
@@ -53,11 +53,11 @@ func TestSeries_SurviveRestart(t *testing.T) {
 		r.end()
 		complete := r.m.Series()
 		if !complete.From.Equal(*first.From) || len(complete.Times) > series.Most {
-			t.Errorf("%d points from %s on, before the restart from %s", len(complete.Times), complete.From, first.From)
+			t.Errorf("got %d points starting at %s; the start before the restart was %s", len(complete.Times), complete.From, first.From)
 		}
 		for _, name := range []series.Name{series.Write, series.MetadataWrite, series.Behind, series.OutOfSync, series.SoakStopped, series.Differences} {
 			if before, after := first.Of(name).Worst, complete.Of(name).Worst; before == nil || after == nil || after.Value < before.Value {
-				t.Errorf("worst of %s was %v, after the restart %v", name, before, after)
+				t.Errorf("worst value of %s was %v before the restart and %v after it", name, before, after)
 			}
 		}
 		count := map[series.Kind]int{}

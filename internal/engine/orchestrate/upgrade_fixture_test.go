@@ -59,7 +59,7 @@ func (tr *upgradeFixture) advanceUntil(matches func(status.Status) bool) status.
 		return nil
 	})
 	if violations := tr.c.Violations(); !ok || !matches(last) || len(violations) > 0 {
-		tr.t.Fatalf("%s %q\nrules broken: %v\n%s\n%s", last.RunStatus, last.Detail, violations, notPassing(last), tail(tr.s, 8))
+		tr.t.Fatalf("%s %q\nviolations: %v\n%s\n%s", last.RunStatus, last.Detail, violations, notPassing(last), tail(tr.s, 8))
 	}
 	return last
 }
@@ -89,7 +89,7 @@ func (tr *upgradeFixture) revertTo(to cluster.Phase) {
 func (tr *upgradeFixture) assertRejected(err error, want string) {
 	tr.t.Helper()
 	if err == nil || !strings.Contains(err.Error(), want) {
-		tr.t.Errorf("%v, want a refusal with %q", err, want)
+		tr.t.Errorf("got %v, want an error containing %q", err, want)
 	}
 }
 
@@ -116,7 +116,7 @@ func (tr *upgradeFixture) finishUpgrade() {
 	judge(tr.t, tr.c, tr.s, true, tr.advanceUntil(hasRunStatus(status.Finished)))
 	want := simcluster.Arrived{Versions: []string{release.Newest}, Features: map[string]int16{"metadata.version": release.NewestLevel, "kraft.version": 1, "group.version": 1, "transaction.version": 2}}
 	if diff := cmp.Diff(want, tr.c.Arrived()); diff != "" {
-		tr.t.Errorf("the end (-want +got):\n%s", diff)
+		tr.t.Errorf("final state differs (-want +got):\n%s", diff)
 	}
 }
 

@@ -38,7 +38,7 @@ func TestUpgrade_EachPlanHasDashboardControlsAndRunbook(t *testing.T) {
 			}
 			for _, control := range []string{revert, name, skip} {
 				if has := strings.Contains(shown.String(), control); has != strings.Contains(tt.controls, control) {
-					tr.t.Errorf("before %s the page has %s: %t", tt.plan, control, has)
+					tr.t.Errorf("before plan %s, the dashboard shows %s: %t", tt.plan, control, has)
 				}
 			}
 			p := plan.Plan{Of: s.Plan.Name, Phase: s.Plan.Phase}
@@ -46,7 +46,7 @@ func TestUpgrade_EachPlanHasDashboardControlsAndRunbook(t *testing.T) {
 				p.Steps = append(p.Steps, step.Step)
 			}
 			if text := runbook.Render(runbook.Input{Plan: p, Migration: tr.c.Migration(), Snapshot: tr.m.Facts()}); !strings.Contains(text, tt.inRunbook) {
-				tr.t.Errorf("the runbook of %s lacks %q", tt.plan, tt.inRunbook)
+				tr.t.Errorf("the runbook for %s does not contain %q", tt.plan, tt.inRunbook)
 			}
 		}
 	})

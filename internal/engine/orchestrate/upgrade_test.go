@@ -44,7 +44,7 @@ func TestUpgrade_MatchesOutline(t *testing.T) {
 					done = append(done, l.Plan)
 				}
 				if want := strings.Fields(tt.plans); !slices.Equal(outlined, want) || !slices.Equal(done, want) || route.BrokerRestarts != tt.restarts {
-					tr.t.Errorf("said %v with %d restarts, did %v; want %v with %d", outlined, route.BrokerRestarts, done, want, tt.restarts)
+					tr.t.Errorf("outlined %v with %d restarts, ran %v; want %v with %d", outlined, route.BrokerRestarts, done, want, tt.restarts)
 				}
 				tr.assertBrokerRestarts(tt.restarts)
 			})
@@ -77,7 +77,7 @@ func TestUpgrade_RevertsFromMiddleOfEachPlan(t *testing.T) {
 				tr.assertVersions(tt.kafka)
 				for id, sha := range before {
 					if tr.c.End().Files[id] != sha {
-						tr.t.Errorf("node %d has another file than before", id)
+						tr.t.Errorf("the properties file of node %d was not restored", id)
 					}
 				}
 				tr.finishUpgrade()
@@ -93,7 +93,7 @@ func TestUpgrade_IrreversiblePlansNeedConfirmationAndPreventRevert(t *testing.T)
 			s := tr.advanceUntil(isOffered(name))
 			tr.assertRejected(tr.m.Do(tr.t.Context(), orchestrate.Command{Verb: orchestrate.Advance, Digest: s.Plan.Digest}), "confirm it with the name")
 			if s.Revert.Software != revertVersion || !s.Plan.Approval {
-				tr.t.Errorf("before %s the way back is open to %q, want %q; it asks: %t", name, s.Revert.Software, revertVersion, s.Plan.Approval)
+				tr.t.Errorf("before plan %s, the revert version is %q, want %q; needs approval: %t", name, s.Revert.Software, revertVersion, s.Plan.Approval)
 			}
 		}
 		assertNeedsConfirmation("protocol", "3.7.2")
@@ -134,7 +134,7 @@ func TestUpgrade_SurvivesKillAtEveryJournalEntry(t *testing.T) {
 					tr.finishUpgrade()
 					tr.assertBrokerRestarts(restarts)
 					if runs < 200 {
-						tr.t.Errorf("only %d lives", runs)
+						tr.t.Errorf("the service ran only %d times, want at least 200", runs)
 					}
 				})
 			})
@@ -203,12 +203,12 @@ func TestRetire_WaitsForZooKeeperClients(t *testing.T) {
 		tr.c.SetZooKeeperClients("192.0.2.7", "192.0.2.7")
 		tr.advanceUntil(func(s status.Status) bool { return strings.Contains(s.Story.Why, "192.0.2.7 had 2 sessions") })
 		if offered, _ := tr.until(status.NeedsApproval, 5*time.Minute); offered {
-			tr.t.Fatal("offered beside a client")
+			tr.t.Fatal("retire was offered while a ZooKeeper client was connected")
 		}
 		tr.c.SetZooKeeperClients()
 		disconnectedAt := time.Now()
 		if tr.advanceUntil(isOffered("retire")); time.Since(disconnectedAt) < time.Minute {
-			tr.t.Errorf("offered %s after the last client, want a minute", time.Since(disconnectedAt))
+			tr.t.Errorf("retire was offered %s after the last client disconnected, want at least a minute", time.Since(disconnectedAt))
 		}
 		tr.finishUpgrade()
 	})
@@ -306,7 +306,7 @@ func TestUpgrade_RouteDurations(t *testing.T) {
 				took, bound := time.Since(begun), time.Duration(tt.batches)*restart
 				tr.t.Logf("%s; the restarts alone take %s", took.Round(time.Second), bound)
 				if took < bound || took > bound*9/8 {
-					tr.t.Errorf("%s, want %s and at most an eighth more", took, bound)
+					tr.t.Errorf("took %s, want %s plus at most one eighth", took, bound)
 				}
 			})
 		})

@@ -29,7 +29,7 @@ func TestJournal_StaysSmallDuringLongSoak(t *testing.T) {
 			}
 			return nil
 		}); !ok {
-			t.Fatalf("never rested: %s %q", last.RunStatus, last.Detail)
+			t.Fatalf("the soak did not reach 60 s: %s %q", last.RunStatus, last.Detail)
 		}
 		r.end()
 		cfg.Gates.PollInterval, cfg.Gates.MaxFactAge = time.Minute, 5*time.Minute // so that a week takes seconds
@@ -50,7 +50,7 @@ func TestJournal_StaysSmallDuringLongSoak(t *testing.T) {
 			t.Errorf("phase %v", st.Phase)
 		}
 		if got, want := fold(t, s).Soak.Elapsed, (days*24-1)*time.Hour; got < want {
-			t.Errorf("%s of the soak are journalled, want %s", got, want)
+			t.Errorf("the journal records a soak of %s, want at least %s", got, want)
 		}
 		recallsTheSame(t, s)
 	})

@@ -28,7 +28,7 @@ func resumeFixture(t *testing.T, fixture string) {
 		t.Fatal(err)
 	}
 	if seen, err := LastSeen(dir); err != nil || seen.HighWatermark != 120 || len(seen.Voters) != 3 {
-		t.Errorf("notes of watch: %+v, %v", seen, err)
+		t.Errorf("LastSeen returned %+v, %v", seen, err)
 	}
 	j, err := Open(dir, "operator")
 	if err != nil {
@@ -36,15 +36,15 @@ func resumeFixture(t *testing.T, fixture string) {
 	}
 	defer j.Close()
 	if run := j.Last(); !run.Open() || !strings.Contains(run.Failure, "node 2") || run.Plan.Position.End != 120 {
-		t.Fatalf("it holds %+v", run)
+		t.Fatalf("unexpected last run: %+v", run)
 	}
 	if _, err := Peek(dir); !errors.Is(err, journal.ErrLocked) {
-		t.Errorf("a second recovery gets in: %v", err)
+		t.Errorf("Peek on an open journal returned %v, want ErrLocked", err)
 	}
 	var lines []string
 	err = j.Resume(t.Context(), stoppedCluster(2), func(line string) { lines = append(lines, line) })
 	if err != nil || j.Last().Open() || !slices.Equal(lines, []string{"[2/2] stop controller 2"}) {
-		t.Errorf("going on: %q, %v", lines, err)
+		t.Errorf("Resume: output %q, error %v", lines, err)
 	}
 }
 

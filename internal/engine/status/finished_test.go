@@ -27,11 +27,11 @@ func TestBuild_ReportsProblemsAfterFinish(t *testing.T) {
 		want   string // headline prefix
 		next   string
 	}{
-		{"nothing", nil, "The cluster runs on KRaft", "Stop ZooKeeper"},
-		{"one controller", []func(*facts.Snapshot){stopNode(3002)}, "Controller 3002 is down.", "migrator quorum status"},
-		{"the majority", []func(*facts.Snapshot){stopNode(3001), stopNode(3002)}, "The controller quorum has no majority", "migrator quorum status"},
-		{"the only broker", []func(*facts.Snapshot){stopNode(1)}, "All brokers are unavailable.", "on c: systemctl start kafka"},
-		{"a machine that is gone", []func(*facts.Snapshot){stopNode(1), func(s *facts.Snapshot) { s.Running[1] = facts.Unknown[bool]("no route", "test", moment) }}, "Broker 1 is unreachable.", "host and network"},
+		{"healthy cluster", nil, "The cluster runs on KRaft", "Stop ZooKeeper"},
+		{"one controller down", []func(*facts.Snapshot){stopNode(3002)}, "Controller 3002 is down.", "migrator quorum status"},
+		{"majority of controllers down", []func(*facts.Snapshot){stopNode(3001), stopNode(3002)}, "The controller quorum has no majority", "migrator quorum status"},
+		{"only broker down", []func(*facts.Snapshot){stopNode(1)}, "All brokers are unavailable.", "on c: systemctl start kafka"},
+		{"unreachable host", []func(*facts.Snapshot){stopNode(1), func(s *facts.Snapshot) { s.Running[1] = facts.Unknown[bool]("no route", "test", moment) }}, "Broker 1 is unreachable.", "host and network"},
 		{"no leader", []func(*facts.Snapshot){func(s *facts.Snapshot) { s.Quorum[3003] = known(facts.Quorum{}) }}, "The controller quorum is not making progress", "migrator quorum status"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

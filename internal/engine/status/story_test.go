@@ -106,23 +106,23 @@ func TestStory_HeadlineAndReason(t *testing.T) {
 		headline string
 		why      string
 	}{
-		{"the first look", cluster.Initial, func(in *Input) { in.Seen, in.State.Seq = false, 0 }, StoryLooking, "Checking the cluster before the next plan is offered.", ""},
+		{"first poll", cluster.Initial, func(in *Input) { in.Seen, in.State.Seq = false, 0 }, StoryLooking, "Checking the cluster before the next plan is offered.", ""},
 		{"after a restart of the service", cluster.Load, func(in *Input) { in.Seen = false }, StoryLooking, "migrator has just started and is checking the cluster.", ""},
-		{"preflight finds faults", cluster.Initial, func(in *Input) {
+		{"blocking preflight findings", cluster.Initial, func(in *Input) {
 			in.Snapshot.Preflight = known(facts.Preflight{Blocks: []facts.Blocking{{Code: "MIG202", Text: "/migration is left over"}, {Code: "MIG211"}, {Code: "MIG212"}}})
 			failGate(in, gates.Preflight, "MIG202")
 		}, StoryYourTurn, "Not ready to migrate: 3 blocking findings.", "/migration is left over"},
-		{"the first plan", cluster.Initial, func(in *Input) { offerPlan(in, plan.Plan{Phase: cluster.Initial}) }, StoryYourTurn, "Ready to provision the KRaft controllers. No broker is restarted.", "all gates pass"},
-		{"the second plan", cluster.Initial, func(in *Input) { offerPlan(in, rollPlan(cluster.Load, 1, 2, 3)) }, StoryYourTurn, "Ready to migrate the metadata to KRaft: 3 broker restarts, about 30 s.", "all gates pass"},
-		{"a plan whose first restart would wait", cluster.Load, func(in *Input) {
+		{"initial plan offered", cluster.Initial, func(in *Input) { offerPlan(in, plan.Plan{Phase: cluster.Initial}) }, StoryYourTurn, "Ready to provision the KRaft controllers. No broker is restarted.", "all gates pass"},
+		{"load plan offered", cluster.Initial, func(in *Input) { offerPlan(in, rollPlan(cluster.Load, 1, 2, 3)) }, StoryYourTurn, "Ready to migrate the metadata to KRaft: 3 broker restarts, about 30 s.", "all gates pass"},
+		{"offered plan's first restart would wait", cluster.Load, func(in *Input) {
 			offerPlan(in, rollPlan(cluster.Hybrid, 1, 2, 3))
 			removeFromISR(in, 3)
 			failGate(in, gates.ISRFull, "short")
 		}, StoryYourTurn, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions"},
-		{"controllers that are being made have not written /migration yet", cluster.Initial, withStartingControllers(20 * time.Second), StoryWorking, "Provisioning the KRaft controllers.", ""},
-		{"controllers that never write it", cluster.Initial, withStartingControllers(2 * time.Minute), StoryWaiting, "The /migration znode is missing or not in its initial state.", "/migration is absent. " + planWaitsNote},
-		{"a roll", cluster.Hybrid, func(in *Input) { startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1") }, StoryWorking, "Restarting broker 2 (2 of 3).", ""},
-		{"a slow restart", cluster.Hybrid, func(in *Input) {
+		{"new controllers have not written /migration yet", cluster.Initial, withStartingControllers(20 * time.Second), StoryWorking, "Provisioning the KRaft controllers.", ""},
+		{"controllers never write /migration", cluster.Initial, withStartingControllers(2 * time.Minute), StoryWaiting, "The /migration znode is missing or not in its initial state.", "/migration is absent. " + planWaitsNote},
+		{"rolling restart", cluster.Hybrid, func(in *Input) { startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1") }, StoryWorking, "Restarting broker 2 (2 of 3).", ""},
+		{"slow restart", cluster.Hybrid, func(in *Input) {
 			startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.State.Run.OpenedAt = moment.Add(-10 * time.Second)
 		}, StoryWaiting, "Broker 2 is taking longer than usual to restart: 70 s instead of 10 s.", ""},
@@ -153,7 +153,7 @@ func TestStory_HeadlineAndReason(t *testing.T) {
 			in.State.Run.Actions["stop-2"] = record.ActionState{Running: true, Begun: in.State.Run.OpenedAt}
 			failGate(in, gates.Restarted, "not registered")
 		}, StoryWaiting, "Broker 2 has not stopped after 3 min.", "controlled shutdown has not finished. migrator finishes the restart of broker 2 that it has begun. " + planWaitsNote},
-		{"an accepted pause", cluster.Hybrid, func(in *Input) {
+		{"pause requested during a restart", cluster.Hybrid, func(in *Input) {
 			startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.State.Paused = true
 		}, StoryWorking, "Pausing after broker 2.", "Restarting broker 2 (2 of 3)."},
@@ -161,7 +161,7 @@ func TestStory_HeadlineAndReason(t *testing.T) {
 			offerPlan(in, rollPlan(cluster.Load, 1, 2, 3))
 			removeFromISR(in, 3)
 		}, StoryYourTurn, "Broker 3 is out of the ISR.", "3 under-replicated partitions"},
-		{"a finished revert", cluster.Initial, func(in *Input) {
+		{"finished revert", cluster.Initial, func(in *Input) {
 			offerPlan(in, plan.Plan{Phase: cluster.Initial})
 			in.State.RevertedAt = moment
 		}, StoryYourTurn, "Reverted to ZooKeeper at 12:00 UTC.", "the revert is complete"},
@@ -181,11 +181,11 @@ func TestStory_HeadlineAndReason(t *testing.T) {
 			failGate(in, gates.ISRWithout, "short")
 			failGate(in, gates.ISRFull, "short")
 		}, StoryWaiting, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions, so another restart now would stop writes"},
-		{"a silent node", cluster.Load, func(in *Input) {
+		{"unreachable node", cluster.Load, func(in *Input) {
 			in.Snapshot.API[2], in.Snapshot.Running[2] = facts.Unknown[facts.API]("connection refused", "test", moment), facts.Unknown[bool]("connection refused", "test", moment)
 		}, StoryWaiting, "Broker 2 is unreachable.", "neither Kafka nor the host responds: connection refused"},
-		{"a dead node", cluster.Load, func(in *Input) { in.Snapshot.Running[2] = known(false) }, StoryWaiting, "Broker 2 is down.", "the process is not running"},
-		{"no ZooKeeper", cluster.Load, func(in *Input) {
+		{"node is down", cluster.Load, func(in *Input) { in.Snapshot.Running[2] = known(false) }, StoryWaiting, "Broker 2 is down.", "the process is not running"},
+		{"ZooKeeper is unreachable", cluster.Load, func(in *Input) {
 			in.Snapshot.ClusterID, in.Snapshot.Holder = facts.Unknown[string]("timeout", "test", moment), facts.Unknown[facts.Holder]("timeout", "test", moment)
 			in.Snapshot.Ensemble = known([]facts.ZKMember{{Serving: ptr(false)}, {Serving: ptr(false)}, {}})
 		}, StoryWaiting, "ZooKeeper is unreachable.", "0 of 3 ZooKeeper servers are serving requests"},
@@ -194,64 +194,64 @@ func TestStory_HeadlineAndReason(t *testing.T) {
 			offerPlan(in, rollPlan(cluster.Hybrid, 1))
 		}, StoryWaiting, "Producers have been unable to write for 25 s.", "the canary's produce requests are not acknowledged"},
 		{"a broker died", cluster.Hybrid, blocked(record.Blocked{Headline: "Broker 2 exited after it was started.", Why: "No space left on device", ToDo: "free the disk"}), StoryStopped, "Broker 2 exited after it was started.", "No space left on device"},
-		{"a block of an earlier release", cluster.Hybrid, blocked(record.Blocked{What: "files: changed", Gate: gates.FilesOurs}), StoryStopped, "A node's properties file was modified outside migrator.", "files: changed"},
-		{"work by hand", cluster.Load, func(in *Input) {
+		{"block recorded by an earlier release", cluster.Hybrid, blocked(record.Blocked{What: "files: changed", Gate: gates.FilesOurs}), StoryStopped, "A node's properties file was modified outside migrator.", "files: changed"},
+		{"manual action", cluster.Load, func(in *Input) {
 			p := rollPlan(cluster.Hybrid, 2)
 			p.Steps[0].Actions = []plan.Action{{ID: "start-2", Kind: plan.Start, Node: ptr(int32(2)), Manual: true}}
 			startRun(in, p, "roll-2")
 			in.State.Run.Actions["start-2"] = record.ActionState{Running: true, Begun: moment}
 			in.Snapshot.Running[2] = known(false)
 		}, StoryYourTurn, "Manual action: start broker 2 on b.", "this node is operated manually"},
-		{"a soak", cluster.DualWrite, func(in *Input) { startRun(in, soak, "soak-end"); in.Clock.Elapsed = 4 * time.Hour }, StoryWorking, "Soak in progress: 4 h of 24 h. All gates pass.", ""},
-		{"a soak whose clock stands", cluster.DualWrite, func(in *Input) {
+		{"soak in progress", cluster.DualWrite, func(in *Input) { startRun(in, soak, "soak-end"); in.Clock.Elapsed = 4 * time.Hour }, StoryWorking, "Soak in progress: 4 h of 24 h. All gates pass.", ""},
+		{"soak clock paused", cluster.DualWrite, func(in *Input) {
 			startRun(in, soak, "soak-end")
 			in.Clock.PausedBecause, in.Clock.Held = "canary: stalled", moment
 			failGate(in, gates.CanaryHealthy, "stalled")
 		}, StoryWaiting, "The soak clock has been paused since 12:00 UTC.", strings.TrimSuffix(faultOf(gates.CanaryHealthy), ".") + ": stalled"},
-		{"a soak that started over", cluster.DualWrite, func(in *Input) {
+		{"soak reset", cluster.DualWrite, func(in *Input) {
 			startRun(in, soak, "soak-end")
 			in.Clock.RestartedBecause, in.Clock.Begun = "broker 1 restarted unexpectedly", moment
 		}, StoryWorking, "The soak was reset at 12:00 UTC.", "a fault that has since ended (broker 1 restarted unexpectedly)"},
-		{"a drill", cluster.DualWrite, func(in *Input) { startRun(in, soak, "drill-clean") }, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"},
-		{"a drill whose controller is away", cluster.DualWrite, func(in *Input) {
+		{"drill in progress", cluster.DualWrite, func(in *Input) { startRun(in, soak, "drill-clean") }, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"},
+		{"controller is down during a drill", cluster.DualWrite, func(in *Input) {
 			startRun(in, soak, "drill-clean")
 			in.Snapshot.Running[3002] = known(false)
 		}, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"},
-		{"one that stays away for minutes", cluster.DualWrite, func(in *Input) {
+		{"controller stays down for minutes during a drill", cluster.DualWrite, func(in *Input) {
 			startRun(in, soak, "drill-clean")
 			in.State.Run.OpenedAt = in.Now.Add(-3 * time.Minute)
 			in.Snapshot.Running[3002] = known(false)
 		}, StoryWaiting, "Controller 3002 is down.", "the process is not running"},
-		{"finalize on offer", cluster.DualWrite, func(in *Input) { offerPlan(in, rollPlan(cluster.Finalize, 3001, 3002, 3003)) }, StoryYourTurn, "Ready to finalize the migration. This cannot be reverted.", "the soak and the failover drills have passed"},
+		{"finalize plan offered", cluster.DualWrite, func(in *Input) { offerPlan(in, rollPlan(cluster.Finalize, 3001, 3002, 3003)) }, StoryYourTurn, "Ready to finalize the migration. This cannot be reverted.", "the soak and the failover drills have passed"},
 		{"finalizing", cluster.DualWrite, func(in *Input) { startRun(in, rollPlan(cluster.Finalize, 3001, 3002, 3003), "roll-2", "roll-1") }, StoryWorking, "Finalizing: restarting controller 2 of 3.", ""},
-		{"a pause", cluster.Load, func(in *Input) { in.State.Paused, in.State.PausedAt, in.State.PausedBy = true, moment, "anna" }, StoryPaused, "Paused by anna since 12:00 UTC.", ""},
-		{"a pause half way", cluster.Hybrid, func(in *Input) { in.State.Paused, in.State.PausedAt = true, moment }, StoryPaused, "Paused in hybrid: the brokers run in two different modes.", "the cluster should not stay in this phase"},
-		{"going back", cluster.Load, func(in *Input) { startRun(in, revertPlan(""), "drain") }, StoryWorking, "Reverting: waiting for ZooKeeper to catch up with the KRaft metadata log.", ""},
-		{"no controller", cluster.Load, func(in *Input) {
+		{"paused", cluster.Load, func(in *Input) { in.State.Paused, in.State.PausedAt, in.State.PausedBy = true, moment, "anna" }, StoryPaused, "Paused by anna since 12:00 UTC.", ""},
+		{"paused in hybrid", cluster.Hybrid, func(in *Input) { in.State.Paused, in.State.PausedAt = true, moment }, StoryPaused, "Paused in hybrid: the brokers run in two different modes.", "the cluster should not stay in this phase"},
+		{"revert in progress", cluster.Load, func(in *Input) { startRun(in, revertPlan(""), "drain") }, StoryWorking, "Reverting: waiting for ZooKeeper to catch up with the KRaft metadata log.", ""},
+		{"no active controller during a revert", cluster.Load, func(in *Input) {
 			startRun(in, revertPlan(""), "follow", "drain", "stop-controllers")
 			in.State.Window = &record.Window{Begun: moment.Add(51 * time.Second)}
 			in.Snapshot.Quorum = nil
 		}, StoryWorking, "Reverting: no active controller for 9 s.", "this is a planned handover of the controller role. Topic creation and leader elections resume when it ends, and migrator alerts if it takes too long"},
-		{"going back, stopped", cluster.Load, func(in *Input) {
+		{"revert blocked", cluster.Load, func(in *Input) {
 			startRun(in, revertPlan(""), "drain")
 			blocked(record.Blocked{Headline: "Broker 2 exited after it was started.", Why: "No space left on device"})(in)
 		}, StoryStopped, "Reverting: broker 2 exited after it was started.", "No space left on device"},
-		{"a journal that cannot be written", cluster.Load, func(in *Input) { in.Broken = "disk full" }, StoryStopped, "migrator cannot write its journal and has stopped this migration.", "disk full"},
-		{"done", cluster.Finalize, func(in *Input) { in.State.Finished = true }, StoryDone, "The cluster runs on KRaft, without ZooKeeper.", ""},
-		{"done, and a broker is down", cluster.Finalize, func(in *Input) { in.State.Finished = true; in.Snapshot.Running[1] = known(false) }, StoryYourTurn, "Broker 1 is down.", "the process is not running"},
+		{"journal write failure", cluster.Load, func(in *Input) { in.Broken = "disk full" }, StoryStopped, "migrator cannot write its journal and has stopped this migration.", "disk full"},
+		{"finished", cluster.Finalize, func(in *Input) { in.State.Finished = true }, StoryDone, "The cluster runs on KRaft, without ZooKeeper.", ""},
+		{"finished with a broker down", cluster.Finalize, func(in *Input) { in.State.Finished = true; in.Snapshot.Running[1] = known(false) }, StoryYourTurn, "Broker 1 is down.", "the process is not running"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			in := threeBrokerInput(tt.at)
 			tt.change(&in)
 			got := Build(in).Story
 			if got.State != tt.state || got.Headline != tt.headline || got.Why != tt.why {
-				t.Errorf("%s %q, why %q\nwant %s %q, why %q", got.State, got.Headline, got.Why, tt.state, tt.headline, tt.why)
+				t.Errorf("got %s %q, reason %q\nwant %s %q, reason %q", got.State, got.Headline, got.Why, tt.state, tt.headline, tt.why)
 			}
 			if regexp.MustCompile(`/[a-z]+/|[0-9a-f]{12}`).MatchString(got.Headline) {
-				t.Errorf("a path or hash in %q", got.Headline)
+				t.Errorf("headline %q contains a path or hash", got.Headline)
 			}
 			if got.ToDo == "" && got.State != StoryWorking && tt.name != "a broker died" && got.State != StoryStopped {
-				t.Error("it does not say what to do")
+				t.Error("the status summary has no action")
 			}
 		})
 	}

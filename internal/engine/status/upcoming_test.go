@@ -47,7 +47,7 @@ func TestAhead_ListsEachGateOnce(t *testing.T) {
 	for _, a := range (Status{Phase: &load, Gates: []Gate{{Name: gates.Parity}}}).Ahead() {
 		for _, g := range a.Gates {
 			if planByGate[g.Name] != "" || g.Name == gates.Parity {
-				t.Errorf("%s of %s was told before", g.Name, a.Plan)
+				t.Errorf("gate %s of plan %s is already listed", g.Name, a.Plan)
 			}
 			planByGate[g.Name] = a.Plan
 		}
@@ -85,7 +85,7 @@ func TestStory_ReportsBrokerDownBetweenPlans(t *testing.T) {
 	}
 	in.State.Blocked.Gate = gates.ClusterID
 	if got := Build(in).Story; got.Headline == down {
-		t.Error("what really stops it is hidden behind a broker that is down")
+		t.Error("the headline reports the stopped broker instead of the blocking gate")
 	}
 }
 
@@ -95,7 +95,7 @@ func TestRestores_OffersOnlyOverwrittenFiles(t *testing.T) {
 	in.State.Files = map[int32]string{1: "0ur5", 2: "c0ffee", 3: "abc"}
 	in.Snapshot.Files = map[int32]facts.Fact[facts.File]{1: known(facts.File{Exists: true, SHA256: "0ur5"}), 2: known(facts.File{Exists: true, SHA256: "7he1rs"})}
 	if !in.Restores("c0ffee") || in.Restores("0ur5") || in.Restores("abc") || in.Restores("") {
-		t.Error("only what was written over is to be had")
+		t.Error("want only the overwritten file to be restorable")
 	}
 	for _, n := range Build(in).Nodes {
 		if want := map[int32]string{2: "/api/v1/migrations/" + in.Name + "/files/c0ffee"}[n.ID]; n.Restore != want {
@@ -104,6 +104,6 @@ func TestRestores_OffersOnlyOverwrittenFiles(t *testing.T) {
 	}
 	startRun(&in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 	if in.Restores("c0ffee") {
-		t.Error("the file that the open step writes is no one else's")
+		t.Error("a file that the current step writes is treated as overwritten")
 	}
 }

@@ -35,19 +35,19 @@ func TestTake_IncludesOnlyKnownValues(t *testing.T) {
 		change func(*Input)
 		want   Values
 	}{
-		"the longest wait since the sample before": {func(*Input) {}, Values{Write: 700, MetadataWrite: 1000, Behind: 10, Differences: 0, OutOfSync: 0, Offline: 0}},
-		"a stall that lasts": {func(in *Input) {
+		"longest wait since the previous sample": {func(*Input) {}, Values{Write: 700, MetadataWrite: 1000, Behind: 10, Differences: 0, OutOfSync: 0, Offline: 0}},
+		"ongoing stall": {func(in *Input) {
 			in.Snapshot.CanaryStats = known(facts.Canary{Stall: 9 * time.Second})
 		}, Values{Write: 9000, MetadataWrite: 0, Behind: 10, Differences: 0, OutOfSync: 0, Offline: 0}},
-		"a client that was stopped waits for nothing": {func(in *Input) { in.Client = false }, Values{Behind: 10, Differences: 0, OutOfSync: 0, Offline: 0}},
-		"after the end /migration stays behind for ever": {func(in *Input) {
+		"stopped canary has no latency values": {func(in *Input) { in.Client = false }, Values{Behind: 10, Differences: 0, OutOfSync: 0, Offline: 0}},
+		"/migration lag is omitted after finalize": {func(in *Input) {
 			in.Snapshot.Log = known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StatePostMigration}})
 		}, Values{Write: 700, MetadataWrite: 1000, Differences: 0, OutOfSync: 0, Offline: 0}},
-		"a partition that lacks a replica": {func(in *Input) {
+		"under-replicated partition": {func(in *Input) {
 			in.Snapshot.Log = known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StateMigration, Topics: map[string]kraftlog.Topic{
 				"a": {Partitions: map[int32]kraftlog.Partition{0: {Replicas: []int32{1, 2}, ISR: []int32{1}}, 1: {Replicas: []int32{1, 2}, ISR: []int32{1, 2}}}}}}})
 		}, Values{Write: 700, MetadataWrite: 1000, Behind: 10, Differences: 0, OutOfSync: 1, Offline: 2}},
-		"nothing was read": {func(in *Input) { in.Snapshot, in.Judgement = &facts.Snapshot{}, gates.Judgement{} }, Values{}},
+		"no known facts": {func(in *Input) { in.Snapshot, in.Judgement = &facts.Snapshot{}, gates.Judgement{} }, Values{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := dualWriteInput()

@@ -47,7 +47,7 @@ func TestRecorder_DownsamplingKeepsSpike(t *testing.T) {
 		}
 	}
 	if v := c.Of(Behind); v.Worst != nil || v.Values[0] != nil {
-		t.Errorf("never known and yet %v, %v", v.Worst, v.Values[0])
+		t.Errorf("series without samples has worst value %v and first value %v", v.Worst, v.Values[0])
 	}
 }
 
@@ -73,16 +73,16 @@ func TestLoad_ResumesRecording(t *testing.T) {
 
 func TestLoad_RejectsInvalidData(t *testing.T) {
 	for name, saved := range map[string]string{
-		"an empty file":        ``,
-		"half a file":          `{"times":["2027-01-02T03:04:05Z"`,
-		"another document":     `{"migrations":[]}`,
-		"too few values":       `{"until":"2027-01-02T03:04:05Z","step_seconds":1,"times":["2027-01-02T03:04:05Z"],"series":[{"name":"write_ms","values":[]}]}`,
-		"points without times": `{"until":"2027-01-02T03:04:05Z","step_seconds":0,"times":["2027-01-02T03:04:05Z"],"series":[]}`,
-		"times out of order":   `{"until":"2027-01-02T03:04:05Z","step_seconds":1,"times":["2027-01-02T03:04:05Z","2026-01-02T03:04:05Z"],"series":[]}`,
+		"empty file":         ``,
+		"truncated file":     `{"times":["2027-01-02T03:04:05Z"`,
+		"unrelated document": `{"migrations":[]}`,
+		"too few values":     `{"until":"2027-01-02T03:04:05Z","step_seconds":1,"times":["2027-01-02T03:04:05Z"],"series":[{"name":"write_ms","values":[]}]}`,
+		"zero step":          `{"until":"2027-01-02T03:04:05Z","step_seconds":0,"times":["2027-01-02T03:04:05Z"],"series":[]}`,
+		"times out of order": `{"until":"2027-01-02T03:04:05Z","step_seconds":1,"times":["2027-01-02T03:04:05Z","2026-01-02T03:04:05Z"],"series":[]}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			if r, err := Load([]byte(saved)); err == nil {
-				t.Errorf("taken for %+v", r)
+				t.Errorf("invalid data was loaded as %+v", r)
 			}
 		})
 	}
@@ -100,7 +100,7 @@ func TestMarks_MergingPreservesCount(t *testing.T) {
 	for _, m := range marks {
 		total += m.Count
 		if m.Count > 1 && m.Node != nil {
-			t.Errorf("%d restarts of several nodes are told of node %d", m.Count, *m.Node)
+			t.Errorf("%d restarts of different nodes are attributed to node %d", m.Count, *m.Node)
 		}
 	}
 	if len(marks) > Most || total != 5000 {

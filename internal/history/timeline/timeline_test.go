@@ -59,10 +59,10 @@ func TestStep_IsOneLineWithDurations(t *testing.T) {
 		then []record.Event
 		want []string
 	}{
-		"while it is under way": {nil, []string{"2  restart broker 2 [running] stopped in 2.1 s |"}},
+		"in progress": {nil, []string{"2  restart broker 2 [running] stopped in 2.1 s |"}},
 		"done": {[]record.Event{outcome(8, "start-2", true), entryAt(9.2, record.KindStepDone, record.Body{StepDone: &record.StepDone{Step: "roll-2"}})},
 			[]string{"2  restart broker 2 [done] stopped in 2.1 s, started in 4.9 s, healthy after 1.2 s |"}},
-		"failed, and goes on in a line of its own after a retry": {[]record.Event{outcome(4, "start-2", false),
+		"retry after a failure starts a new line": {[]record.Event{outcome(4, "start-2", false),
 			entryAt(5, record.KindBlocked, record.Body{Blocked: &record.Blocked{Step: "roll-2", What: "start-2: exit 1", Why: "No space left\x1b[2J on device"}}),
 			entryAt(60, record.KindRetried, record.Body{}), intent(60, "start-2")},
 			[]string{"2  restart broker 2 [failed] stopped in 2.1 s | No space left [2J on device", "8  retried the step []  |", "9  restart broker 2 [running]  |"}},

@@ -23,8 +23,8 @@ func TestElectPreferred_SplitsRequestsAndReportsRejections(t *testing.T) {
 		want       error
 	}{
 		{"more leaders than one request may move", 12_000, 0, nil},
-		{"a policy against it", 3, kerr.PolicyViolation.Code, kerr.PolicyViolation},
-		{"a controller that gave up", 3, kerr.UnknownServerError.Code, kerr.UnknownServerError},
+		{"policy violation", 3, kerr.PolicyViolation.Code, kerr.PolicyViolation},
+		{"controller error", 3, kerr.UnknownServerError.Code, kerr.UnknownServerError},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			c, err := kfake.NewCluster(kfake.NumBrokers(3))

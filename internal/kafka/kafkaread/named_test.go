@@ -21,11 +21,11 @@ func TestNamed_SendsFewerRequestsOnLargeClusters(t *testing.T) {
 			host, port := hostPort(t, c.ListenAddrs()[0])
 			named, err := b.Named(withTimeout(t), host, port)
 			if err != nil || len(named) != want {
-				t.Errorf("%d brokers: %d answers, want %d: %v", brokers, len(named), want, err)
+				t.Errorf("%d brokers: %d responses, want %d: %v", brokers, len(named), want, err)
 			}
 			for _, id := range named {
 				if id != named[0] {
-					t.Errorf("one broker rules, and these are named: %v", named)
+					t.Errorf("responses name different controllers: %v", named)
 				}
 			}
 		})
