@@ -1,12 +1,12 @@
-# The service in a container, built from these sources alone:
+# A container image of the service, built only from this source tree:
 #
 #   podman build -t migrator .        or: docker build -f Containerfile -t migrator .
 #   podman run -d --name migrator -p 127.0.0.1:8420:8420 -e MIGRATOR_TOKEN \
 #     -v ./migrations.yaml:/etc/migrator/migrations.yaml:ro -v migrator:/var/lib/migrator migrator
 #   podman exec migrator migrator status
 #
-# Outside its own machine it reaches nodes by ssh: keys and known_hosts go into
-# /var/lib/migrator/.ssh. For docker or kubectl as the way to nodes, add them in an image FROM this one.
+# The service reaches remote nodes over SSH. Put the keys and known_hosts in /var/lib/migrator/.ssh.
+# To access nodes with docker or kubectl, add those tools in an image that is based on this one.
 ARG GO_VERSION=1.26
 ARG DEBIAN=bookworm
 
@@ -26,7 +26,7 @@ RUN useradd --uid 8420 --user-group --home-dir /var/lib/migrator --no-create-hom
 USER migrator
 WORKDIR /var/lib/migrator
 VOLUME /etc/migrator /var/lib/migrator
-# Beyond loopback the service asks for MIGRATOR_TOKEN, or users in migrations.yaml.
+# On a non-loopback address, the service requires MIGRATOR_TOKEN or users in migrations.yaml.
 ENV MIGRATOR_LISTEN=0.0.0.0:8420
 EXPOSE 8420
 ENTRYPOINT ["migrator"]

@@ -16,7 +16,7 @@ import (
 // Metric is a current value with a sparkline of the last minutes.
 type Metric struct{ Title, Value, Note, Tone, Path string }
 
-// RevertCard says whether a revert can start now.
+// RevertCard shows whether a revert can start now.
 type RevertCard struct{ Value, Note, Tone, URL string }
 
 func metrics(s status.Status, c series.Curves) []Metric {

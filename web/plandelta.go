@@ -11,7 +11,7 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// PlanDelta is what differs between the plan that was reviewed and the current one.
+// PlanDelta is the difference between the plan that was reviewed and the current one.
 type PlanDelta struct {
 	Note  string
 	Lines []DiffLine

@@ -2,7 +2,7 @@ package web
 
 import "migrator/internal/preflight/readiness"
 
-// ReadinessPage says what must be fixed in the fleet, and how long its migration takes.
+// ReadinessPage shows what must be fixed in the fleet, and how long its migration takes.
 type ReadinessPage struct {
 	Frame
 	Report readiness.Report

@@ -21,7 +21,7 @@ type Tile struct {
 	InBatch                  bool
 }
 
-// TileCount stands for all tiles that look alike.
+// TileCount summarizes all tiles that look alike.
 type TileCount struct {
 	Mark, State, Word string
 	Count             int

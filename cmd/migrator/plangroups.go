@@ -8,8 +8,8 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// repeats says whether a step does to its nodes exactly what the model does to its own,
-// and has nothing of its own that a reviewer must read.
+// repeats reports whether a step makes exactly the same changes to its nodes as the model step
+// does, and has no other details that a reviewer must read.
 func repeats(groups diffgroup.Index, model, s status.StepView) bool {
 	if s.Kind != plan.Roll || model.Kind != plan.Roll || len(s.Diffs) == 0 || len(s.Actions) > 0 {
 		return false

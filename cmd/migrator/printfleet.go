@@ -48,7 +48,7 @@ func printTable(w io.Writer, rows [][]string) error {
 	return table.Flush()
 }
 
-// needingOperator leaves out the migrations whose line in the table says enough.
+// needingOperator omits the migrations that need no detail beyond their table row.
 func needingOperator(all []status.Status) []status.Status {
 	return slices.DeleteFunc(slices.Clone(all), func(s status.Status) bool {
 		return len(s.Conditions) == 0 && s.Story.Problem == "" && s.Story.State != status.StoryStopped && s.Story.State != status.StoryYourTurn

@@ -1,6 +1,6 @@
 #!/bin/sh
-# go.sh GO: whether that is a Go which can build migrator, and where to get one.
-# From 1.21 on Go fetches the release that go.mod asks for by itself.
+# go.sh GO checks that GO can build migrator, and otherwise prints where to get a suitable Go.
+# Go 1.21 and later automatically download the release that go.mod requires.
 command -v "$1" >/dev/null 2>&1 || {
 	echo "Go is missing. Install 1.26 or newer from https://go.dev/dl/ and put its bin directory on PATH.${SUDO_USER:+ If $SUDO_USER has it, pass the PATH to sudo: sudo env \"PATH=\$PATH\" make install}" >&2
 	exit 1

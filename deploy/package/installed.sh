@@ -1,6 +1,6 @@
 #!/bin/sh
-# After an install or an upgrade. A deb says `configure` and the version before, an rpm
-# how many versions are there now. DPKG_ROOT is another system's root, in which nothing runs.
+# Runs after an install or an upgrade. dpkg passes `configure` and the previous version, and rpm
+# passes the number of installed versions. DPKG_ROOT is the root of another, offline system.
 set -e
 root=${DPKG_ROOT:-}
 case "$1 ${2:-}" in

@@ -1,7 +1,7 @@
 #!/bin/sh
-# licences.sh: the licence texts of all that is linked into migrator, from the module
-# cache in the versions of go.mod. A module without one ends it: such a program may
-# not be handed on.
+# licences.sh collects the license texts of all code linked into migrator from the module
+# cache, at the versions in go.mod. It fails if a module has no license, because the binary
+# could not be redistributed.
 set -eu
 go=${GO:-go}
 modules=$($go list -deps -f '{{with .Module}}{{if not .Main}}{{.Path}} {{.Version}} {{.Dir}}{{end}}{{end}}' ./cmd/migrator)

@@ -1,5 +1,5 @@
-# The deb and the rpm, made by package.sh in a folder that looks like the root of a
-# machine. ARCH, RELEASE and SOURCE_DATE_EPOCH come from there.
+# Defines the deb and rpm packages. package.sh builds them in a directory that is laid out like a
+# root file system, and sets ARCH, RELEASE and SOURCE_DATE_EPOCH.
 name: migrator
 arch: ${ARCH}
 version: ${RELEASE}
@@ -12,7 +12,7 @@ description: |-
   A service, CLI and dashboard that migrate a cluster with gated rolling restarts,
   and can roll back until the migration is finalized.
 
-# Folders that other packages own too are not listed: an rpm would change their modes.
+# Directories shared with other packages are not listed, because an rpm would change their modes.
 contents:
   - {src: usr/bin/migrator, dst: /usr/bin/migrator}
   - {src: usr/lib/systemd/system/migrator.service, dst: /usr/lib/systemd/system/migrator.service}

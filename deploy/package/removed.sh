@@ -1,11 +1,11 @@
 #!/bin/sh
-# After a removal the data stay; dpkg --purge takes them, and says so.
+# Runs after a removal, which keeps the data. dpkg --purge deletes the data and reports that.
 set -e
 root=${DPKG_ROOT:-}
 [ -n "$root" ] || [ ! -d /run/systemd/system ] || systemctl daemon-reload
 case "$1" in
 remove | 0)
-	# A purge runs this case first, so the message must hold for both.
+	# A purge runs this case first, so the message must be correct for a removal and for a purge.
 	echo "migrator: removed the program. Only a purge deletes the configuration in /etc/migrator and the data in /var/lib/migrator."
 	;;
 purge)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Before a removal (deb: remove, rpm: 0), not before an upgrade: that restarts the service afterwards.
+# Acts before a removal (deb: remove, rpm: 0). An upgrade restarts the service afterward instead.
 set -e
 case "$1" in
 remove | 0) ;;

@@ -11,7 +11,7 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// Deliver says how the configs in a node's properties file reach a node whose real file is
+// Deliver specifies how the configs in a node's properties file reach a node whose real file is
 // generated. Exactly one of EnvFile, Compose, Command and Pod is set.
 type Deliver struct {
 	Prefix string // of the variables, with EnvFile and Compose
@@ -158,7 +158,7 @@ func (c *checker) compose(at string, raw *rawDeliver, in filler, d *Deliver) {
 	if v, ok := c.scalar(at+".override", raw.Override); ok {
 		d.Override = c.absolute(at+".override", in.fill(at+".override", v))
 	} else if len(d.Compose) > 0 {
-		// Compose loads a file of this name by itself, so a plain `docker compose up` keeps the mode.
+		// Compose loads a file of this name automatically, so a plain `docker compose up` keeps the mode.
 		ext := path.Ext(d.Compose[0])
 		d.Override = strings.TrimSuffix(d.Compose[0], ext) + ".override" + ext
 	}

@@ -15,7 +15,7 @@ import (
 // Windows are the times at which plans and drills may start.
 type Windows struct {
 	calendar.Calendar
-	// Waits says that a rolling restart stops between batches when its window ends.
+	// Waits is true if a rolling restart stops between batches when its window ends.
 	Waits bool
 }
 

@@ -58,7 +58,7 @@ func advertisedListeners(doc *Document, n cluster.Node) (string, error) {
 	case at < 0 && strings.EqualFold(bound, HostPort(n)):
 		return "", nil
 	case len(entries) == 0 && slices.Contains(doc.List("process.roles"), "broker"):
-		// Setting the key turns off its default, which is what the broker listeners relied on.
+		// Setting the key turns off its default, which the broker listeners relied on.
 		entries = slices.DeleteFunc(doc.List("listeners"), func(entry string) bool {
 			return slices.ContainsFunc(doc.List("controller.listener.names"), func(name string) bool { return hasName(entry, name) })
 		})

@@ -13,7 +13,7 @@ func identifies(key string) bool {
 		func(suffix string) bool { return strings.HasSuffix(key, suffix) })
 }
 
-// identityIn is what two nodes must have in common to share a credential.
+// identityIn returns the identity that two nodes must have in common to share a credential.
 func identityIn(key, value string) string {
 	if module, err := jaas.Parse(value); err == nil && strings.HasSuffix(key, jaasKey) {
 		return module.Identity()
@@ -60,7 +60,8 @@ func FromBrokers(files [][]byte) (InterBroker, error) {
 	return ib, nil
 }
 
-// WithholdingNothing is what earlier releases carried. It serves only to recognize their approved plans.
+// WithholdingNothing returns ib with all configs carried over, as in earlier releases. It is used
+// only to recognize plans that were approved with those releases.
 func (ib InterBroker) WithholdingNothing() InterBroker {
 	if len(ib.Withheld) > 0 {
 		ib.Carried, ib.Withheld = ib.all, nil

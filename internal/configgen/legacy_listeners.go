@@ -35,8 +35,8 @@ func legacyListenerRows(in input) []row {
 	return append(rows, removeEach(removed, row{reason: "Kafka 3.9 ignores it", source: source})...)
 }
 
-// legacyListeners are what Kafka 2.x uses in place of a missing listeners or advertised.listeners.
-// Each is empty if the file has none of its legacy configs.
+// legacyListeners returns the values that Kafka 2.x uses in place of a missing listeners or
+// advertised.listeners. Each is empty if the file has none of its legacy configs.
 func legacyListeners(doc *Document) (bound, advertised string) {
 	first := func(fallback string, keys ...string) string {
 		for _, key := range keys {

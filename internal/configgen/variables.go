@@ -60,7 +60,8 @@ func variableKey(prefix, name string) (key string, ok bool) {
 	return key, ok && !slices.Contains(variablesOfImages(), key)
 }
 
-// ClusterIDVariable is what an image formats its storage with. It refuses KRaft mode without it.
+// ClusterIDVariable returns the name of the variable with the cluster ID that an image uses to
+// format its storage. The image does not start in KRaft mode without it.
 func ClusterIDVariable(prefix string) string {
 	if prefix == BitnamiPrefix {
 		return "KAFKA_KRAFT_CLUSTER_ID"
@@ -92,9 +93,9 @@ func (d Delta) Variables(prefix, clusterID string) (Delta, error) {
 	return out, nil
 }
 
-// VariablesFor is what must change in env for an image to generate the configs of after.
-// A variable is removed only if it is a Kafka config or was in before: others with the
-// same prefix configure the image itself.
+// VariablesFor returns the changes to env that an image needs to generate the configs of after. A
+// variable is removed only if it is a Kafka config or was in before: others with the same prefix
+// configure the image itself.
 func VariablesFor(env map[string]string, prefix, clusterID string, before, after []byte) (Delta, error) {
 	was, err := Values(before)
 	if err != nil {

@@ -10,12 +10,13 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// harmless actions only read, or change what the cleanup restores or what Kafka changes by itself.
+// harmless lists the actions that are read-only, or that change only state that the cleanup
+// restores or that Kafka changes automatically.
 var harmless = []plan.ActionKind{plan.FindSoftware, plan.ValidateFeatures, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels,
 	plan.SaveZnodes, plan.LastBackup, plan.CreateTopic, plan.VerifyCanary, plan.DeleteTopic, plan.ElectPreferred, plan.ReturnLeaders}
 
-// WhyNotAbandon says why the running plan cannot be abandoned; it is empty if it can. That
-// takes proof that the open step has changed nothing.
+// WhyNotAbandon returns the reason that the running plan cannot be abandoned, or "" if it can.
+// Abandoning a plan requires proof that the open step has changed nothing.
 func WhyNotAbandon(s record.State, snap facts.Snapshot) string {
 	if s.Run == nil {
 		return "no plan is running"

@@ -6,7 +6,7 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// Lock is what this process knows about the driver lock.
+// Lock is this process's view of the lock in ZooKeeper.
 type Lock struct {
 	Last    facts.Driver // ZooKeeper's most recent answer
 	Seen    bool         // ZooKeeper has answered since the process started

@@ -17,7 +17,7 @@ func ManagesMembers(s record.State) bool {
 	return slices.Contains([]cluster.Phase{cluster.Load, cluster.Hybrid, cluster.DualWrite}, s.Phase) && len(s.Files) > 0
 }
 
-// WhyNotSuspend says why no broker can be added, replaced or removed now. It is empty if one can.
+// WhyNotSuspend explains why no broker can be added, replaced or removed now. It is empty if one can.
 func WhyNotSuspend(s record.State, id int32, busy bool) string {
 	switch {
 	case s.Adopt:
@@ -38,7 +38,7 @@ func WhyNotSuspend(s record.State, id int32, busy bool) string {
 	return ""
 }
 
-// NotAdded are the listed brokers that the migration does not know, and that are no part of the cluster yet.
+// NotAdded returns the listed brokers that are unknown to the migration and not yet part of the cluster.
 func NotAdded(s record.State, snap facts.Snapshot, inv cluster.Inventory) (ids []int32) {
 	md, known := snap.Metadata.Get()
 	if !known || !ManagesMembers(s) {

@@ -86,7 +86,7 @@ func RepeatedRequest(s record.State) (record.ActionState, bool) {
 	return record.ActionState{}, false
 }
 
-// failsBriefly reports that only requests have failed, and not for long enough to tell an operator.
+// failsBriefly reports whether only requests have failed, and not for long enough to notify an operator.
 func failsBriefly(s record.State, step plan.Step, in Situation) bool {
 	return !slices.ContainsFunc(failedActions(s, step), func(a plan.Action) bool {
 		st := s.Run.Actions[a.ID]

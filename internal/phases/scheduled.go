@@ -21,15 +21,16 @@ func IrreversibleScheduled(s record.State) bool {
 	return row.Confirm
 }
 
-// WatchesSchedule reports that the soak gates are evaluated for a scheduled finalize. The approval
-// rests on the soak, so it lasts only as long as a soak would. A drill is judged by its own limits.
+// WatchesSchedule reports whether the soak gates are evaluated for a scheduled finalize. The
+// approval depends on the soak, so it lasts only as long as a soak would. A drill is evaluated
+// against its own limits.
 func WatchesSchedule(s record.State) bool {
 	step, _ := s.OpenStep()
 	return s.Scheduled != nil && s.Scheduled.Plan == string(cluster.Finalize) && step.Kind != plan.DrillStep
 }
 
-// WatchSchedule applies the soak policy to one snapshot. reset lists the gates that would reset
-// a running soak. Otherwise next is what later snapshots are compared with, or nil if that is unchanged.
+// WatchSchedule applies the soak policy to one snapshot. reset lists the gates that would reset a
+// running soak. Otherwise next is the baseline for later snapshots, or nil if that is unchanged.
 func WatchSchedule(s record.State, j gates.Judgement, snap facts.Snapshot, limits plan.Limits, now time.Time) (next *record.Soak, reset string) {
 	last := s.Scheduled.Watched
 	c := Clock{Soak: last}

@@ -12,12 +12,12 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// effect is what a failing soak gate does to the clock.
+// effect is the effect of a failing soak gate on the soak clock.
 type effect int
 
 const (
 	pauses     effect = iota
-	interrupts        // pauses it, and is recorded: the soak goes on with the new leader or broker
+	interrupts        // pauses the clock and is recorded; the soak continues with the new leader or broker
 	resets
 )
 
@@ -30,7 +30,7 @@ const (
 	electionWindow = time.Hour
 )
 
-// soakVerdict is what one snapshot means for the clock. Each text lists gates with their evidence.
+// soakVerdict is the effect of one snapshot on the soak clock. Each text lists gates with their evidence.
 type soakVerdict struct {
 	reset, hold, interruption string
 	resetBy                   string // the names of the gates in reset

@@ -48,7 +48,7 @@ func Observed(m config.Migration, s status.Status, snap facts.Snapshot) Report {
 	return doc
 }
 
-// SeenByService is what a dry run would find if it knew the journal.
+// SeenByService returns the result that a dry run would have with access to the journal.
 func SeenByService(s status.Status, snap facts.Snapshot) dryrun.Seen {
 	seen := dryrun.Seen{Snapshot: snap, Offered: cluster.Initial}
 	if s.Phase == nil {

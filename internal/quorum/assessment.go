@@ -18,12 +18,13 @@ const (
 	DiskFull         Problem = "disk-full"
 )
 
-// Assessment says whether a controller may be started as it is. All quorum commands use the same one.
+// Assessment indicates whether a controller may be started in its current state. All quorum
+// commands use the same one.
 type Assessment struct {
 	Problem Problem `json:"problem,omitempty"`
 	// Reason is a clause about the controller, such as "its disk is full".
 	Reason string `json:"reason,omitempty"`
-	// Remedy is what the operator must do first. It is empty if only a plan can help.
+	// Remedy is the action that the operator must take first. It is empty if only a plan can help.
 	Remedy string `json:"remedy,omitempty"`
 }
 

@@ -7,8 +7,8 @@ import (
 	"migrator/internal/config"
 )
 
-// BootAdvice says how to power on the host of a lost controller without starting the controller.
-// A node without a known service manager gets general advice.
+// BootAdvice explains how to power on the host of a lost controller without starting the
+// controller. A node without a known service manager gets general advice.
 func BootAdvice(n config.Node) string {
 	command := func(argv []string) string { return "`" + strings.Join(argv, " ") + "`" }
 	disable, enable := n.Commands.Disable, n.Commands.Enable

@@ -10,7 +10,7 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// BrokerState says how a broker relates to the leader.
+// BrokerState describes how a broker relates to the leader.
 type BrokerState string
 
 // Broker states. A broker that is stopped, or that runs in ZooKeeper mode, has none.
@@ -27,7 +27,7 @@ type Broker struct {
 	State BrokerState `json:"state"`
 }
 
-// BrokerSample is what one round of questions showed about the brokers.
+// BrokerSample is the result of one poll of the brokers.
 type BrokerSample struct {
 	ClusterID string
 	// Applied is the metadata end offset of each KRaft broker that answered.
@@ -122,7 +122,8 @@ func describeBrokers(brokers []Broker) string {
 	return strings.Join(parts, ", and ")
 }
 
-// HostProblem says why other nodes cannot use a host that a voter advertises, as far as its text shows.
+// HostProblem explains why other nodes cannot use a host that a voter advertises. It checks only
+// the host string.
 func HostProblem(host string, multiHost bool) string {
 	switch {
 	case host == "":

@@ -1,18 +1,20 @@
 package remote
 
-// watchScript answers questions about a node, one a line, until its standard
-// input ends. It is made of what a shell does itself (dash, bash, busybox), so
-// that a question costs no process; only `open` runs two, once a log file.
+// watchScript answers queries about a node, one per line, until its standard input is closed.
+// It uses shell builtins (dash, bash, busybox), so a query starts no process. The exception
+// is `open`, which starts two processes, once per log file.
 //
-// An answer is lines of data behind "=" and then one word. What is read is
-// compared with what the shell remembers of the same number N:
+// A response consists of data lines prefixed with "=", followed by "same" or "new". The script
+// compares the data that it reads with the state that it saved for the same number N:
 //
-//	file N PATH         same or new: the content of a small file, or that there is none
-//	open N OFFSET PATH  takes descriptor N to a place in a log; its device, inode and size
-//	more N PATH         same, with the lines since then, or new: another file, or cut, or too many lines
-//	find - PATH         the Java processes that run Kafka with this properties file
-//	born PID            state and start time of a process
-//	java                that of each Java process, and its control groups; new: others' are hidden
+//	file N PATH         reports whether a small file's content, or its absence, is "same" or "new"
+//	open N OFFSET PATH  opens a log as descriptor N at OFFSET; prints its device, inode and size
+//	more N PATH         prints the lines appended since the last read and "same"; "new" means that
+//	                    the file was replaced or truncated, or that there are too many lines
+//	find - PATH         prints the Java processes that run Kafka with this properties file
+//	born PID            prints the state and start time of a process
+//	java                prints the state, start time and cgroups of each Java process; "new" means
+//	                    that other users' processes are hidden
 const watchScript = begin + `nl='
 '
 text() { # v: + and the content, - for no file, ? for what cannot be told

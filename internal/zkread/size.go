@@ -8,7 +8,7 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// Counts are what Kafka reads and rewrites in a full sync.
+// Counts are the numbers of entities that Kafka reads and rewrites in a full sync.
 type Counts struct{ Topics, Users, ACLResources int }
 
 // Counts lists znodes without reading their data.

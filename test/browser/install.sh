@@ -1,6 +1,6 @@
 #!/bin/sh
-# Brings what tests of the page need: Chromium, which they drive it with, and axe-core
-# (by npm), which judges whether everybody can read it, to DEST. Usage: install.sh DEST
+# Installs the dependencies of the dashboard tests: Chromium, and the accessibility checker
+# axe-core, which is fetched with npm and saved at DEST. Usage: install.sh DEST
 # nginx and an OpenID Connect provider are installed next to DEST.
 set -eu
 

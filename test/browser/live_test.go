@@ -68,7 +68,7 @@ func TestAnUpdateKeepsFoldsOpenAndNeverSwapsThePlan(t *testing.T) {
 		t.Error("the update closed a fold")
 	}
 
-	// The plan is replaced by the next one, as it is when somebody else approves it.
+	// The plan is replaced by the next one, as it is when another user approves it.
 	other := browse(t, 1200, 900)
 	approveNext(t, other, s, "load")
 	waitUntil(t, tab, "the change is announced", `!document.getElementById("changed").hidden`)

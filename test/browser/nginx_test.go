@@ -126,7 +126,7 @@ type visitor struct {
 	header http.Header
 }
 
-// visit connects from a loopback address of its own, so that clients can be told apart.
+// visit connects from a loopback address of its own, so that clients can be distinguished.
 func (n *nginx) visit(t *testing.T, from string) *visitor {
 	t.Helper()
 	jar, err := cookiejar.New(nil)

@@ -22,8 +22,8 @@ func OnScreen(said string) string {
 	return strings.Trim(strings.Join(out, "\n"), "\n")
 }
 
-// Shows compares a page's output with the real one, line by line. Numbers may differ, and
-// ... stands for any text, or on a line of its own for any lines.
+// Shows compares a page's output with the real one, line by line. Numbers may differ, and ...
+// matches any text or, on a line of its own, any number of lines.
 func Shows(page []string, said string) bool {
 	var pattern strings.Builder
 	pattern.WriteString(`^`)

@@ -28,7 +28,7 @@ var (
 	quote = regexp.MustCompile(`"([^"\n]+)"`)
 )
 
-// Quotes returns the messages that a page puts in double quotes. "…" stands for a part that varies.
+// Quotes returns the messages that a page puts in double quotes. "…" marks a part that varies.
 func Quotes(page string) []string {
 	var out []string
 	for _, match := range quote.FindAllStringSubmatch(code.ReplaceAllString(page, ""), -1) {

@@ -221,7 +221,8 @@ func (m *hostCluster) dialService(ctx context.Context, network, address string) 
 	return (&net.Dialer{Timeout: 2 * time.Second}).DialContext(ctx, network, net.JoinHostPort(ip, port))
 }
 
-// imageRoot is what the stand-in image adds to the system: testdata/image and Kafka's JARs.
+// imageRoot returns a directory with the files that the stand-in image adds to the system:
+// testdata/image and Kafka's JARs.
 func imageRoot(t testing.TB, libs string) string {
 	t.Helper()
 	root := t.TempDir()

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Brings what makes machines out of containers: an engine, and a way to build a
-# small system from the distribution's own packages. Kubernetes needs the rest.
+# Installs the tools that run containers as test hosts: a container engine, and a tool that builds
+# a minimal system from the distribution's packages. The other packages are for Kubernetes.
 set -eu
 
 missing() {
@@ -19,7 +19,7 @@ need=$(missing)
 if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null 2>&1; then
 	echo "for hosts: installing$(printf ' %s' $need)" >&2
 	export DEBIAN_FRONTEND=noninteractive
-	# The distribution's own engine is not to run; the tests start theirs.
+	# The distribution's container engine must not run, because the tests start their own.
 	# shellcheck disable=SC2086 # a list of package names
 	{ apt-get update -q && apt-get install -q -y --no-install-recommends $need; } >&2 ||
 		echo "for hosts: apt-get could not install$(printf ' %s' $need)" >&2

@@ -212,7 +212,7 @@ func (r *chartRun) checkExport() {
 	})
 }
 
-// crashLoop makes the next broker's container fail, and repairs it once the status says why.
+// crashLoop makes the next broker's container fail, and repairs it once the status reports the cause.
 func (r *chartRun) crashLoop() {
 	setEnv := func(change string) {
 		r.kubectl("set", "env", "statefulset/kafka-broker", "--containers", r.container, change)

@@ -36,7 +36,7 @@ func (e *engine) startWorkload(dial dialFunc, options ...kgo.Opt) *workload {
 	e.until("three brokers serve", 4*time.Minute, func() bool {
 		ctx, cancel := context.WithTimeout(e.t.Context(), 5*time.Second)
 		defer cancel()
-		_, _ = kadm.NewClient(client).CreateTopic(ctx, 6, 3, nil, workloadTopic) // the list tells
+		_, _ = kadm.NewClient(client).CreateTopic(ctx, 6, 3, nil, workloadTopic) // ListTopics checks the result
 		topics, err := kadm.NewClient(client).ListTopics(ctx)
 		return err == nil && topics.Has(workloadTopic)
 	})

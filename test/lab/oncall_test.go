@@ -57,8 +57,8 @@ func (oc *onCall) received(kind notify.Kind) int {
 	return len(slices.DeleteFunc(slices.Clone(oc.messages), func(m notify.Message) bool { return m.Kind != kind }))
 }
 
-// sawNoTrouble fails if anything was reported so far. A slow step says how busy this
-// machine is, so it does not count.
+// sawNoTrouble fails if anything was reported so far. A slow step reflects the load on the test
+// host, so it does not count.
 func (oc *onCall) sawNoTrouble() {
 	oc.t.Helper()
 	raised := oc.prometheus.Query(`max_over_time(migrator_condition{condition!="step-slow"}[1h]) > 0`)

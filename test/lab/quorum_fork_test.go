@@ -174,8 +174,8 @@ func (k *kraft) newestSnapshot(id int32) kraftlog.Position {
 	return at
 }
 
-// Site B is cut off, site A goes on and is then lost, and the quorum is recovered at B.
-// Broker 1 comes back by `quorum rejoin`, and broker 4 starts with its host.
+// Site B is cut off, site A keeps running and is then lost, and the quorum is recovered at B.
+// Broker 1 returns through `quorum rejoin`, and broker 4 starts with its host.
 func TestQuorumReturn_BrokersOfTheLostSiteLoseNothing(t *testing.T) {
 	nightly(t)
 	t.Parallel()
@@ -259,7 +259,7 @@ func (s twoSites) rejoinSiteA(snapshots bool) {
 	s.expect(!s.isRunning(1), "the plan to leave the start of broker 1 to the operator")
 }
 
-// forkAtSiteA cuts site B off and lets site A go on. It returns the last producer ID there.
+// forkAtSiteA cuts site B off and lets site A keep running. It returns the last producer ID there.
 func (s twoSites) forkAtSiteA(snapshots bool) int64 {
 	atA := s.clientAt([]int32{1, 4})
 	s.must(atA.ProduceSync(s.ctx, &kgo.Record{Topic: "only-at-a", Value: []byte("kept")}).FirstErr())

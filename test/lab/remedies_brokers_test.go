@@ -35,7 +35,7 @@ func (r *remedyLab) retiredBroker() {
 	r.must(errors.Join(err, moved.Error()))
 }
 
-// Broker 3 stands in for a broker that is gone, and then for its temporary replacement.
+// Broker 3 simulates a broker that is gone, and then its temporary replacement.
 func (r *remedyLab) stuckDeletion() {
 	r.createOn("doomed", 1, 2, 3)
 	delete(r.records.values, "doomed")

@@ -107,7 +107,7 @@ func (r *remedyLab) isHealthy() {
 	r.elect()
 }
 
-// remedy is what preflight advises for the finding at a place.
+// remedy returns the fix that preflight recommends for the finding at a location.
 func (r *remedyLab) remedy(code, where string) string {
 	r.t.Helper()
 	_, out, _ := runMigrator(r.ctx, r.t, "preflight", "payments", "--config", r.config, "--json")

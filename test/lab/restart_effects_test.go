@@ -19,7 +19,7 @@ import (
 )
 
 // initScript is like Bigtop's: stop only signals, and it deletes the PID file that status reads.
-// Its arguments are the action, the node's folder, and the lab's command for the action.
+// Its arguments are the action, the node's directory, and the lab's command for the action.
 const initScript = `action=$1 dir=$2; shift 2
 case $action in
 start) test -e "$dir/%[1]s" && touch "$dir/started-twice"; rm -f "$dir/pid-file-deleted"; exec "$@" ;;

@@ -107,7 +107,7 @@ func TestOldRelease_28OverSSHWithOldMessageFormats(t *testing.T) {
 	}
 }
 
-// Each release must be told from its neighbors by its API versions alone (MIG275).
+// Each release must be distinguished from its neighbors by its API versions alone (MIG275).
 func TestOldRelease_EachPassesPreflight(t *testing.T) {
 	nightly(t)
 	t.Parallel()

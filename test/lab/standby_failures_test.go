@@ -222,7 +222,7 @@ func (f *failover) rejectRivals(former *operator) {
 	if err = errors.Join(err, serve.Start()); err != nil {
 		t.Fatal(err)
 	}
-	defer func() { cancel(); _ = serve.Wait() }() // it says "signal: killed"
+	defer func() { cancel(); _ = serve.Wait() }() // Wait returns "signal: killed"
 	line, _ := bufio.NewReader(log).ReadString('\n')
 	if written, _ := os.ReadDir(unmounted); !strings.Contains(line, holder) || len(written) > 0 {
 		t.Errorf("a former owner without its mirror wrote %v and logged: %s", written, line)

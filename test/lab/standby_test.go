@@ -122,7 +122,7 @@ func (op *operator) standbyRefuses(mirror string) {
 	if err != nil {
 		op.t.Fatal(err)
 	}
-	defer func() { cancel(); _ = serve.Wait() }() // it says "signal: killed"
+	defer func() { cancel(); _ = serve.Wait() }() // Wait returns "signal: killed"
 	for lines := bufio.NewScanner(log); lines.Scan(); {
 		if op.t.Log(lines.Text()); mentionsAll(lines.Text(), marker.Owner, "migrator service take-over") {
 			return

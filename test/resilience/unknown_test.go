@@ -112,7 +112,7 @@ func migrateBlindly(t *testing.T, seed uint64) {
 		}
 		if s.RunStatus == status.Blocked {
 			time.Sleep(5 * time.Second)
-			_ = r.do(name, orchestrate.Command{Verb: orchestrate.Retry}) // the block may have lifted by itself
+			_ = r.do(name, orchestrate.Command{Verb: orchestrate.Retry}) // the block may have cleared automatically
 			continue
 		}
 		if visited[moment(s)] = true; s.Phase != nil {

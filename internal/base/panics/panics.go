@@ -8,8 +8,8 @@ import (
 	"runtime/debug"
 )
 
-// Handler receives a recovered panic. It must stop the work that the goroutine was part
-// of, because whoever waits for that goroutine sees neither a result nor an error.
+// Handler receives a recovered panic. It must stop the work that the goroutine was part of, because
+// a caller that waits for that goroutine sees neither a result nor an error.
 type Handler func(value any, stack []byte)
 
 type handlerKey struct{}

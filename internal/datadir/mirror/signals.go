@@ -21,7 +21,7 @@ func overwrite(path, value string, flags int) error {
 	return errors.Join(err, f.Close())
 }
 
-// Missing reports that the mirror cannot say who owns it: it is empty or unreadable.
+// Missing reports whether the mirror's owner is unknown because the mirror is empty or unreadable.
 func (p Pair) Missing() bool {
 	g, err := newest(p.Mirror)
 	if err == nil {
@@ -30,7 +30,7 @@ func (p Pair) Missing() bool {
 	return err != nil
 }
 
-// Offer tells the owner that a standby is ready to take over. The standby must repeat it.
+// Offer notifies the owner that a standby is ready to take over. The standby must repeat it.
 func (p Pair) Offer() error { return overwrite(filepath.Join(p.Mirror, "standby"), rand.Text(), 0) }
 
 // LastOffer changes with each Offer. It is empty if none can be read.

@@ -63,7 +63,7 @@ func Start(dir, data string, store *journal.Store) *Writer {
 	return w
 }
 
-// Behind says why the mirror may lack something. It is nil if the mirror has every
+// Behind returns the reason that the mirror may be incomplete. It is nil if the mirror has every
 // entry whose Append has returned.
 func (w *Writer) Behind() error {
 	w.mu.Lock()

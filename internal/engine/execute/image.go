@@ -79,7 +79,7 @@ func (e *Executor) awaitDualWrite(ctx context.Context) Result {
 	}
 }
 
-// saveFinalImage reads the stopped controllers' logs, because clients go on changing metadata
+// saveFinalImage reads the stopped controllers' logs, because clients keep changing metadata
 // between the last poll and the stop.
 func (e *Executor) saveFinalImage(ctx context.Context, t Task) (Result, error) {
 	logs, unread := e.controllerLogs(ctx, t.Step)

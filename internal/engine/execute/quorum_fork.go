@@ -17,9 +17,9 @@ import (
 	"migrator/internal/remote/connect"
 )
 
-// setForkAside renames what a stopped broker holds of a dropped history. It inspects the
-// broker again, because leaders and ISRs may have changed since the plan was made. The
-// metadata log goes last: it is what marks the broker as forked.
+// setForkAside renames a stopped broker's data from a discarded history. It inspects the broker
+// again, because leaders and ISRs may have changed since the plan was made. The metadata log is
+// renamed last, because it marks the broker as forked.
 func (q *Quorum) setForkAside(ctx context.Context, m member) (string, error) {
 	if err := q.stopForked(ctx, m); err != nil {
 		return "", err

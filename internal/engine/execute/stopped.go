@@ -25,8 +25,8 @@ func (e *Executor) requireStopping(ctx context.Context, t Task, n config.Node, n
 	return InterruptedStop{Stopping: stopping, Started: last != "", Lost: lost}.Outcome(label(n))
 }
 
-// InterruptedStop is what is known about a running node whose stop command did not return.
-// The simulator observes the same facts, so that its search tests this decision.
+// InterruptedStop contains the facts about a running node whose stop command did not return. The
+// simulator observes the same facts, so that its search tests this decision.
 type InterruptedStop struct {
 	Stopping bool // its service manager or its server log reports a shutdown
 	Started  bool // its server log has a start since the step began

@@ -12,7 +12,7 @@ const (
 	expiryEvery = time.Minute
 	// notificationAge is when a ZooKeeper-mode broker deletes a change notification.
 	notificationAge = 15 * time.Minute
-	// manyNotifications: a shorter list harms nobody and is left alone.
+	// manyNotifications is the cleanup threshold. A shorter list is harmless.
 	manyNotifications = 1000
 )
 

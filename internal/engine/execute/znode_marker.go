@@ -9,12 +9,11 @@ import (
 	"github.com/go-zookeeper/zk"
 )
 
-// MarkerPath is a persistent znode that says how far the journal of the last lock
-// holder has come. It outlives the lock, so that an older copy of that journal
-// can tell that it is out of date.
+// MarkerPath is a persistent znode that records the journal position of the last lock holder. It
+// outlives the lock, so that an older copy of that journal can be detected as stale.
 const MarkerPath = "/migrator/journal"
 
-// StaleError says that the cluster was driven past what this service's journal records.
+// StaleError indicates that the migration has advanced beyond the state in this service's journal.
 type StaleError struct {
 	Reason string
 	Holder string // of the lock; empty if it is free
@@ -105,8 +104,8 @@ func (z *ZNodes) verifyMarker(ctx context.Context) (*zk.Stat, error) {
 	return nil, stale
 }
 
-// Available returns nil if nobody holds the lock and the marker passes the check. It
-// takes nothing. Errors: *HeldError, *StaleError, or why ZooKeeper did not answer.
+// Available returns nil if the lock is free and the marker passes the check. It does not acquire
+// the lock. The error is a *HeldError, a *StaleError, or that of the failed ZooKeeper request.
 func (z *ZNodes) Available(ctx context.Context) error {
 	seen, err := z.read(ctx)
 	if err != nil {

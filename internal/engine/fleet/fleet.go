@@ -85,7 +85,7 @@ func (m *Member) addAncestors(list []*Member) {
 	}
 }
 
-// Attach tells where the member's status is read.
+// Attach sets the function that reads the member's status.
 func (m *Member) Attach(read func() status.Status) {
 	m.fleet.mu.Lock()
 	defer m.fleet.mu.Unlock()

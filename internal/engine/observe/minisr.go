@@ -47,7 +47,7 @@ func (o *Observer) readMinISR(ctx context.Context, s *facts.Snapshot, want Want)
 	o.collect(ctx, s, []read{taken(o, &o.minISR, minISRSource, first, func(s *facts.Snapshot, f facts.Fact[map[string]int]) { s.MinISR = f })})
 }
 
-// configStore reads the source of truth for topic configs. It is nil if only the brokers can tell.
+// configStore reads the source of truth for topic configs. It is nil if only the brokers can provide them.
 func (o *Observer) configStore(s *facts.Snapshot) func(context.Context) (topicConfigs, error) {
 	log, _ := s.Log.Get()
 	registered, _ := s.Registered.Get()
@@ -68,7 +68,7 @@ func (o *Observer) configStore(s *facts.Snapshot) func(context.Context) (topicCo
 }
 
 // effectiveMinISR takes the overrides of a large cluster from its store, and the default from a
-// sample of the other topics. The brokers are asked about whatever the store does not tell.
+// sample of the other topics. The brokers are queried for values that the store does not provide.
 func (o *Observer) effectiveMinISR(ctx context.Context, topics []string, stored func(context.Context) (topicConfigs, error)) (map[string]int, error) {
 	if len(topics) <= maxDescribed || stored == nil {
 		return o.sources.brokers.minISR(ctx, topics)

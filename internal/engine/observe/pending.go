@@ -8,7 +8,7 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// dateDeletions lets gates tell a stuck deletion from one that has just started.
+// dateDeletions lets gates distinguish a stuck deletion from one that has just started.
 func (o *Observer) dateDeletions(ctx context.Context, s *facts.Snapshot) {
 	topics, _ := s.Deleting.Get()
 	if len(topics) == 0 {

@@ -38,7 +38,7 @@ func (c *commander) abandon(r request) error {
 	return nil
 }
 
-// skipsRunning says that a request skips the optional plan that is running.
+// skipsRunning reports whether a request skips the optional plan that is running.
 func (c *commander) skipsRunning(r request) bool {
 	row, _ := catalog.Named(r.Skip)
 	run := c.rec.state.Run

@@ -61,7 +61,7 @@ func TestBudget_HoldsWhileABatchRestarts(t *testing.T) {
 
 func TestBudget_TheLongestPollGapCompletesAMigrationQuietly(t *testing.T) {
 	t.Parallel()
-	// A poll that takes this long stands for the gap at 200,000 partitions, with even older facts.
+	// A poll that takes this long simulates the gap at 200,000 partitions, with even older facts.
 	simulate(t, simcluster.Options{Seed: 1, Reading: 9 * time.Second, Roll: config.Roll{RestartTime: 2 * time.Minute}}, func(h *healing) {
 		h.reachQuietly(hasRunStatus(status.Finished))
 	})

@@ -113,7 +113,7 @@ func TestFleet_ASharedEnsembleIsRetiredLast(t *testing.T) {
 	})
 }
 
-// hungJournal never completes an append, so its machine's loop stands still.
+// hungJournal never completes an append, so its state machine's loop stalls.
 type hungJournal struct {
 	orchestrate.Journal
 	release <-chan struct{}

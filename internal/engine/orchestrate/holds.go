@@ -66,7 +66,7 @@ func (x *runner) planHold(p plan.Plan, notBefore time.Time) *schedule.Hold {
 	return x.deps.Fleet.StartPlan(p)
 }
 
-// offerHold is what would keep the offered plan from starting if it were approved now.
+// offerHold returns the hold that would keep the offered plan from starting if it were approved now.
 func (x *runner) offerHold() *schedule.Hold {
 	if x.decision.Verb != phases.Ask || x.decision.Offer == nil {
 		return nil
@@ -95,7 +95,7 @@ func (x *runner) stepHold(step plan.Step) *schedule.Hold {
 	return x.deps.Fleet.StartStep(step, urgent)
 }
 
-// report tells the fleet what this migration occupies now.
+// report updates the fleet with the resources that this migration currently occupies.
 func (x *runner) report() {
 	s := x.rec.state
 	held := x.hold != nil && x.hold.Reason != schedule.Host // that ends within one restart

@@ -26,7 +26,7 @@ type incidentLog struct {
 	episodes map[status.ConditionID]*episode
 }
 
-// episode is what is known about one kind of condition beyond its last entry.
+// episode is the state of one kind of condition, including details that its last entry lacks.
 type episode struct {
 	record.Condition // zero while none is open
 	active           bool

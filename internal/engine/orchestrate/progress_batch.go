@@ -34,7 +34,7 @@ func (b *batchProgress) covers(id int32) bool {
 	return len(b.nodes) == 0 || slices.Contains(b.nodes, id)
 }
 
-// seeISR says whether a replica of the batch has rejoined its ISR for the first time.
+// seeISR reports whether a replica of the batch has rejoined its ISR for the first time.
 func (b *batchProgress) seeISR(s facts.Snapshot) (progressed bool) {
 	m, _ := s.Metadata.Get()
 	for i := range m.Partitions {
@@ -52,7 +52,7 @@ func (b *batchProgress) seeISR(s facts.Snapshot) (progressed bool) {
 	return progressed
 }
 
-// seeLoading says whether a node of the batch has loaded or recovered more than before.
+// seeLoading reports whether a node of the batch has loaded or recovered more than before.
 func (b *batchProgress) seeLoading(s facts.Snapshot, now time.Time) (progressed bool) {
 	for _, id := range b.nodes {
 		lines, _ := s.Lines[id].Get()

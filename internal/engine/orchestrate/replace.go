@@ -12,7 +12,7 @@ import (
 // resumes from the journal, so a reload has no other path than a restart of the service.
 var ErrReplace = errors.New("the configuration has changed")
 
-// Proposal is what a reload has found, and has not applied.
+// Proposal describes the changes that a reload has found but not applied.
 type Proposal struct {
 	Next    *config.Migration // nil: this machine continues
 	Changes string            // names what differs in Next

@@ -32,7 +32,7 @@ type event struct {
 	scheduled bool
 }
 
-// lastingTrouble is how long the trouble before a scheduled plan goes on.
+// lastingTrouble is the duration of the fault that precedes a scheduled plan.
 const lastingTrouble = time.Minute
 
 var searchEvents = []event{
@@ -267,8 +267,8 @@ func (r *searchRun) loseCommand(how simcluster.LostCommand) bool {
 	return !r.scenario.stopsNothing
 }
 
-// sendFleetCommands resumes the fleet and repeats the wave's approval. The audit is not
-// told, because neither may end this cluster's own pause.
+// sendFleetCommands resumes the fleet and repeats the wave's approval. The audit is not notified,
+// because neither command may end this cluster's own pause.
 func (r *searchRun) sendFleetCommands() bool {
 	shown := r.status().Plan
 	if r.orders().PausedAt.IsZero() || shown == nil {

@@ -48,7 +48,7 @@ func TestSearch_CasesThatOnceFailed(t *testing.T) {
 	}
 }
 
-// The audit is told of an order that the service never receives, so the service must violate it.
+// The audit records an order that the service never receives, so the service must violate it.
 func TestSearch_AuditDetectsIgnoredOrders(t *testing.T) {
 	for rule, order := range map[simcluster.Rule]func(*simcluster.Orders){
 		simcluster.RulePause:    func(o *simcluster.Orders) { o.PausedAt = time.Now() },

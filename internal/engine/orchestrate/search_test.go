@@ -123,7 +123,7 @@ func TestSearch_EveryPairAtEveryPosition(t *testing.T) {
 			t.Parallel()
 			for _, at := range s.positions(t) {
 				for _, first := range s.events() {
-					// Only the loss of the process tells "before the outcome" from "after it".
+					// Only the loss of the process distinguishes "before the outcome" from "after it".
 					if !at.before || first.name == "kill" || first.name == "takeover" {
 						y.explore(t, searchCase{scenario: s, at: at, events: []event{first}}, rate)
 					}

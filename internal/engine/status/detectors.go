@@ -11,7 +11,7 @@ const (
 	zooKeeperDegraded ConditionID = "zookeeper-degraded"
 )
 
-// subject is what a condition is about: a node (id), a partition (name and id) or a gate (name).
+// subject identifies the object of a condition: a node (id), a partition (name and id) or a gate (name).
 type subject struct {
 	name string
 	id   int32
@@ -28,9 +28,9 @@ type detector struct {
 	// delay is how long one and the same subject must be affected. On a busy cluster some
 	// partition is always being created, and that adds up to no outage.
 	delay time.Duration
-	// find returns the affected subjects. known is false when the facts do not tell.
+	// find returns the affected subjects. known is false when the facts are inconclusive.
 	find func(in *Input) (subjects []subject, known bool)
-	// early returns the subjects that are certain enough to be shown before anybody is alerted.
+	// early returns the subjects that are certain enough to be shown before an alert is sent.
 	early    func(in *Input) []subject
 	describe func(in *Input, subjects []subject) Problem
 }

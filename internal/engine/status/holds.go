@@ -31,11 +31,11 @@ type Canceled struct {
 	Plan string    `json:"plan"`
 	Why  string    `json:"why"`
 	At   time.Time `json:"at"`
-	// Action is what the operator must do or repeat.
+	// Action is the action that the operator must do or repeat.
 	Action string `json:"action"`
 }
 
-// Text says what has happened.
+// Text describes the cancellation.
 func (c Canceled) Text() string {
 	return "the approval of the plan " + c.Plan + " was canceled: " + c.Why
 }

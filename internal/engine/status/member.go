@@ -18,7 +18,7 @@ func nodeAct(in *Input, verb string, id int32) *Act {
 	return act("copy", "Review the plan", fmt.Sprintf("migrator node %s %s --node %d", verb, in.Name, id))
 }
 
-// absentBrokers reminds of the listed brokers that are no part of the cluster.
+// absentBrokers returns reminders about the listed brokers that are not part of the cluster.
 func absentBrokers(in *Input) (out []string) {
 	for _, n := range in.Inventory.Lost {
 		switch why := in.State.Absent[n.ID]; {

@@ -8,7 +8,7 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// The states that people see. JSON has two older sets of values, RunStatus and StoryState,
+// The states that are shown to users. JSON has two older sets of values, RunStatus and StoryState,
 // which are not shown.
 const (
 	StateObserving      = "Observing"
@@ -41,7 +41,7 @@ func (t Story) Name() string {
 	}[t.State]
 }
 
-// DiscouragesApproval says that a plan can be approved, but that a problem should be fixed first.
+// DiscouragesApproval reports whether a plan can be approved although a problem should be fixed first.
 func (t Story) DiscouragesApproval() bool {
 	return t.Problem != "" && t.Act != nil && t.Act.Verb == "advance"
 }

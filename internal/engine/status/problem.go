@@ -102,7 +102,8 @@ func Outages(m config.Migration, phase cluster.Phase, s facts.Snapshot) []Proble
 	return slices.DeleteFunc(fold(&in, detect(&in)), func(p Problem) bool { return p.rank > urgent })
 }
 
-// fold leaves out the problems that a higher one explains. An outage stays, because it says what clients see.
+// fold omits the problems that a higher-ranked problem explains. It keeps an outage, which
+// describes the impact on clients.
 func fold(in *Input, ranked []Problem) []Problem {
 	out := []Problem{}
 	for _, p := range ranked {
@@ -201,7 +202,7 @@ func (s Status) OwnAction(p Problem) string {
 	}
 }
 
-// Commands are what the story's action asks for, in order.
+// Commands returns the commands for the summary's next action, in order.
 func (s Status) Commands() []Act {
 	var out []Act
 	lead, _ := s.Lead()

@@ -69,7 +69,7 @@ type Condition struct {
 	Since    time.Time   `json:"since"`
 }
 
-// Critical says that the cluster, or migrator's hold on it, needs an operator now.
+// Critical reports whether the cluster, or migrator's control of it, needs an operator now.
 func (s Status) Critical() bool { return s.Severity == SeverityCritical }
 
 // or returns the worse of two severities.

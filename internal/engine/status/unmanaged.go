@@ -31,7 +31,7 @@ type Unmanaged struct {
 	Stopped []int32
 }
 
-// Status is what a process that has no facts about the cluster can report.
+// Status returns the status that a process can report without facts about the cluster.
 func (u Unmanaged) Status(name string, since time.Time) Status {
 	s := Status{Name: name, ObservedAt: &since, Revert: Revert{Availability: RevertUnknown, Unknown: true},
 		Story: Story{State: StoryLooking, Headline: "A service is managing this cluster again.", ToDo: nothing, Causes: []Cause{}}}

@@ -26,7 +26,7 @@ func IsWaitState(name string) bool {
 	return slices.Contains(WaitStates(), name) || slices.Contains(StoryStates(), StoryState(name))
 }
 
-// InState says whether the migration is in one of these states.
+// InState reports whether the migration is in one of these states.
 func (s Status) InState(states []string) bool {
 	return slices.Contains(states, WaitName(s.Story.Name())) || slices.Contains(states, string(s.Story.State)) ||
 		s.Approvals.Pending() && slices.Contains(states, approvalPending)

@@ -9,7 +9,7 @@ import (
 	"slices"
 )
 
-// ReportFile is the pack's page for people.
+// ReportFile is the pack's human-readable report.
 const ReportFile = "report.html"
 
 // Renderer turns a pack into its report.

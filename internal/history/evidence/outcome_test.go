@@ -14,7 +14,7 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// dump stands in for the report, whose package imports this one.
+// dump is a stub for the report, whose package imports this one.
 func dump(p Pack) ([]byte, error) { return fmt.Append(nil, p.Outcome), nil }
 
 func TestConclude_KeepsThePackWhole(t *testing.T) {

@@ -1,4 +1,4 @@
-// Package report renders an evidence pack for people. The file report.html and the
+// Package report renders an evidence pack as a human-readable report. The file report.html and the
 // dashboard's Report page are the same document.
 package report
 

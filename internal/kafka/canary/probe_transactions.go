@@ -45,7 +45,7 @@ func transact(ctx context.Context, client *kgo.Client, r *kgo.Record, outcome kg
 	if err := client.EndTransaction(ctx, outcome); err != nil {
 		return fmt.Errorf("end a transaction: %w", err)
 	}
-	// A broker that acknowledges a retry as a duplicate need not tell the offset.
+	// A broker that acknowledges a retry as a duplicate need not return the offset.
 	if r.Offset < 0 {
 		return fmt.Errorf("the offset of the record in %s-%d is unknown", r.Topic, r.Partition)
 	}

@@ -15,7 +15,7 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// Probing says when the canary also checks transactions and a consumer group.
+// Probing specifies when the canary also checks transactions and a consumer group.
 type Probing int
 
 const (

@@ -20,7 +20,7 @@ import (
 // settleLimit is how long brokers may take to learn of the last changes.
 const settleLimit = 30 * time.Second
 
-// Result is what Verify found.
+// Result is the outcome of Verify.
 type Result struct {
 	Acked   map[string]int    // changes by kind
 	Errors  map[string]string // the last failed request by kind

@@ -10,7 +10,7 @@ import (
 // OlderTable is the text that ChangesSince reads.
 func OlderTable() string { return olderTable }
 
-// Effect says what a difference between an older release and 3.9 means for a cluster.
+// Effect classifies how a difference between an older release and 3.9 affects a cluster.
 type Effect int
 
 // Effects.

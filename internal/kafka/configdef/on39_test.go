@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// A difference that a new table adds blocks until somebody has classified it.
+// A difference that a new table adds blocks until it is classified.
 func TestChangesSince_OnlyQuotasAndTLSVersionsBlock(t *testing.T) {
 	var blocking []string
 	for line := range strings.Lines(olderTable) {

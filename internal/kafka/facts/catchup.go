@@ -12,7 +12,7 @@ type CatchUp struct {
 	ByBroker map[int32]Backlog `json:"-"`
 }
 
-// Backlog is what some out-of-sync replicas have to copy.
+// Backlog is the amount of data that a set of out-of-sync replicas must still copy.
 type Backlog struct {
 	Replicas  int
 	BytesLeft int64

@@ -4,6 +4,6 @@ package facts
 // broker has started.
 type Loading struct {
 	Logs     int // partition logs that are loaded
-	Total    int // logs in the directories that have reported so far; 0 if Kafka does not say
+	Total    int // logs in the directories that have reported so far; 0 if Kafka does not report it
 	Segments int // segments whose recovery has begun, after an unclean shutdown
 }

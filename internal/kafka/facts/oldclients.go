@@ -2,12 +2,12 @@ package facts
 
 import "time"
 
-// OldClients is what the brokers' request logs show of requests that Kafka 4.x rejects.
+// OldClients summarizes the requests in the brokers' request logs that Kafka 4.x rejects.
 type OldClients struct {
 	Clients []OldClient
 	// Watched is how long each broker's request log has been read without a gap.
 	Watched map[int32]time.Duration
-	// Blind says why a broker's request log shows nothing.
+	// Blind contains the reason that a broker's request log shows nothing.
 	Blind map[int32]string
 }
 

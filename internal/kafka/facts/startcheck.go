@@ -8,7 +8,7 @@ import (
 
 // StartCheck is whether a node would start with another Kafka version.
 type StartCheck struct {
-	Faults []string // each says what is wrong, without secrets
+	Faults []string // each describes a problem, without secrets
 	// OldJava is apart from Faults, because old Kafka versions cannot run on the Java that 4.x needs.
 	OldJava string
 	Skipped string // why all or part of the check is omitted by design
@@ -33,6 +33,6 @@ func (s *Snapshot) StartCheckDeferred(id int32, role cluster.Role) bool {
 // LoginCheck is whether a controller can do in ZooKeeper and at each broker what the migration needs.
 type LoginCheck struct {
 	Tried  bool     // false if nothing on these connections is authenticated or authorized
-	Faults []string // each says what is wrong, without secrets
+	Faults []string // each describes a problem, without secrets
 	NotRun string   // why the answer is unknown
 }

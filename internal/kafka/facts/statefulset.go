@@ -1,6 +1,6 @@
 package facts
 
-// StatefulSet is what preflight needs to know about the set of a pod.
+// StatefulSet contains the facts that preflight needs about a pod's StatefulSet.
 type StatefulSet struct {
 	Pods         []string
 	Generation   int64    // changes with its spec

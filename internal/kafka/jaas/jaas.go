@@ -29,7 +29,7 @@ func (m Module) Option(name string) string {
 	return ""
 }
 
-// Identity is as whom the module logs in; empty if it does not say.
+// Identity returns the identity that the module logs in as, or "" if the module specifies none.
 func (m Module) Identity() string {
 	for _, name := range []string{"principal", "username", "clientId", "oauth.client.id"} {
 		if value := m.Option(name); value != "" {

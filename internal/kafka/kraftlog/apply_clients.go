@@ -1,6 +1,6 @@
 package kraftlog
 
-// Token is what can change in a delegation token, in milliseconds since 1970.
+// Token contains the mutable timestamps of a delegation token, in milliseconds since 1970.
 type Token struct {
 	Expiry, MaxExpiry int64
 }

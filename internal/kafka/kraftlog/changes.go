@@ -2,7 +2,7 @@ package kraftlog
 
 import "slices"
 
-// Subject is what a metadata record changes: an entity's settings, a partition, or a whole topic.
+// Subject is the target of a metadata record: an entity's configs, a partition, or an entire topic.
 type Subject struct {
 	Entity
 	Partition int32 // only of the kind onePartition

@@ -19,7 +19,8 @@ func Snapshots(names []string) []Position {
 	return out
 }
 
-// ImageAt is what the log said before an offset, without ACLs; ok is false if a snapshot hides that.
+// ImageAt returns the metadata image before an offset, without ACLs. ok is false if a snapshot has
+// replaced that part of the log.
 func (s *Stored) ImageAt(end int64) (image Image, ok bool) {
 	if end < s.snapshotAt.End || end > s.End {
 		return Image{}, false

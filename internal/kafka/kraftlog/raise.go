@@ -14,9 +14,9 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// Lost controllers may have handed out leader epochs and producer IDs that no surviving
-// log knows of. A recovery skips far past them, because Kafka tells two histories of a
-// partition apart by their leader epochs alone.
+// Lost controllers may have assigned leader epochs and producer IDs that no surviving log contains.
+// A recovery skips far past them, because Kafka distinguishes two histories of a partition by their
+// leader epochs alone.
 const (
 	LeaderEpochMargin = 1_000_000
 	ProducerIDMargin  = 1_000_000_000
@@ -45,7 +45,7 @@ type partitionTable struct {
 	nextProducerID int64
 }
 
-// CanRaiseEpochs says why RaiseEpochs would fail, or nil.
+// CanRaiseEpochs returns the error that RaiseEpochs would fail with, or nil.
 func (s *Stored) CanRaiseEpochs() error {
 	_, err := s.raisingRecords()
 	return err
@@ -262,7 +262,7 @@ func (t *partitionTable) apply(rec record) error {
 	return nil
 }
 
-// take reads a tagged field of a PartitionRecord, and says whether it knows the tag.
+// take reads a tagged field of a PartitionRecord, and reports whether the tag is known.
 func (p *partitionRecord) take(tag uint32, value *fields) bool {
 	switch tag {
 	case 0:
@@ -315,8 +315,8 @@ func (f *fields) uuids() [][16]byte {
 	return out
 }
 
-// Electable returns a function that says whether a broker is in the ISR of a partition,
-// or among the replicas that Kafka may elect without data loss (KIP-966).
+// Electable returns a function that reports whether a broker is in the ISR of a partition, or among
+// the replicas that Kafka may elect without data loss (KIP-966).
 func (s *Stored) Electable(broker int32) (func(topic string, partition int32) bool, error) {
 	table, err := s.partitionTable()
 	return func(topic string, partition int32) bool {

@@ -65,7 +65,7 @@ func (e *Exposure) Faults(version string) []Exposed {
 	return out
 }
 
-// Remedy is what to do about the fault.
+// Remedy returns the recommended action for the fault.
 func (f Fault) Remedy() string {
 	if f.When == RemovedTopicConfig {
 		return "Delete the config with kafka-configs.sh --delete-config, or install Kafka " + f.Use + " or later."
@@ -73,7 +73,7 @@ func (f Fault) Remedy() string {
 	return "Install Kafka " + f.Use + " or later."
 }
 
-// Unknown says why Known is false for a version.
+// Unknown explains why Known is false for a version.
 func Unknown(version string) string {
 	v := parsed(version)
 	if v.Patch == cluster.UnknownPatch {

@@ -31,15 +31,15 @@ func LatestPatch(minor string) string {
 	return latest[i]
 }
 
-// Known reports whether the table covers a version. It does not cover later patches, or
-// Confluent builds, whose patch numbers say nothing about the fixes that they contain.
+// Known reports whether the table covers a version. It does not cover later patches, or Confluent
+// builds, whose patch numbers do not identify the fixes that they contain.
 func Known(version string) bool {
 	v := parsed(version)
 	newest := LatestPatch(v.Release())
 	return newest != "" && v.Patch != cluster.UnknownPatch && v.Patch <= parsed(newest).Patch
 }
 
-// Condition is what exposes a cluster to a fault.
+// Condition is a circumstance that exposes a cluster to a fault.
 type Condition int
 
 // Conditions.

@@ -14,7 +14,7 @@ const Noticeable = 10 * time.Second
 // One round trip on a busy ZooKeeper must not postpone an alert for long.
 const minSilence, maxSilence = 30 * time.Second, 10 * time.Minute
 
-// Limits tell a slow sync from a stalled one.
+// Limits are the thresholds that distinguish a slow sync from a stalled one.
 type Limits struct {
 	Silence time.Duration // without a write
 	// Writes beyond this number are no progress: Kafka repeats a failing sync forever.

@@ -65,7 +65,7 @@ func New(steps []plan.Step) Index {
 	return out
 }
 
-// Outlier says that most nodes of the rolling restart get a different change.
+// Outlier reports whether most nodes of the rolling restart get a different change.
 func (g *Group) Outlier() bool { return g.Majority != nil && g.Majority != g }
 
 // Differences are the lines in which an outlier departs from the majority.
@@ -101,7 +101,7 @@ func ChangedLines(d plan.Diff) []string {
 	return out
 }
 
-// sameLine says whether two lines differ at most in their nodes' IDs and hosts.
+// sameLine reports whether two lines differ at most in their nodes' IDs and hosts.
 func sameLine(a, b plan.Diff, ofA, ofB string) bool {
 	if ofA == ofB {
 		return true

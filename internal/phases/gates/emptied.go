@@ -57,7 +57,8 @@ func (l *look) guardData(hosted []*facts.Partition, id int32) {
 			l.guardEmptyReplica(*p, id)
 		} else if !p.HasLeader && mayLead(*p, id) {
 			name := partitionName(p.Topic, p.Partition)
-			// Its own subject: an override that accepts an outage of the partition says nothing about the disks.
+			// Use a separate subject, because an override that accepts an outage of the partition does not
+			// cover the disks.
 			l.bad(fmt.Sprintf("%s on broker %d", name, id), "%s is offline, and the log directories of broker %d cannot be read", name, id)
 			l.todo = advice{emptyLeaderImpact, "Check that the broker still has its data. If it has, override the gate for these partitions."}
 		}

@@ -40,7 +40,8 @@ func IdentityOf(snap facts.Snapshot, id int32, mode cluster.Mode) Identity {
 	return Identity{Values: values}
 }
 
-// covers reports that SameIdentity judges a config by its effect, so that one change needs one override.
+// covers reports whether SameIdentity evaluates a config by its effect, so that one change needs
+// one override.
 func (i Identity) covers(key string) bool {
 	_, registered := i.Values[rackAspect]
 	return registered && (key == "advertised.listeners" || key == "broker.rack")
@@ -107,7 +108,7 @@ func differingAspects(a, b map[string]string) []string {
 	return slices.DeleteFunc(slices.Compact(all), func(aspect string) bool { return a[aspect] == b[aspect] })
 }
 
-// SameIdentity is judged after every restart of a broker.
+// SameIdentity is evaluated after every restart of a broker.
 const SameIdentity = "same-endpoints"
 
 var sameIdentityGate = aboutBatch("broker", permanent(availability(SameIdentity, "MIG189", "The restarted brokers have the same endpoints, rack and log directories as before.",

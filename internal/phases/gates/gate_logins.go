@@ -6,7 +6,7 @@ import (
 	"migrator/internal/base/humanize"
 )
 
-// ControllerLogins is judged before load. A controller first connects to the brokers after the
+// ControllerLogins is evaluated before load. A controller first connects to the brokers after the
 // metadata migration, when they already depend on it.
 const ControllerLogins = "controller-logins"
 

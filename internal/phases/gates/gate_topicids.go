@@ -8,7 +8,8 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// TopicIDsStored is judged before the ZooKeeper-mode controller is restarted. Preflight may be weeks old by then.
+// TopicIDsStored is evaluated before the ZooKeeper-mode controller is restarted. Preflight may be
+// weeks old by then.
 const TopicIDsStored = "topic-ids-stored"
 
 var topicIDsStoredGate = availability(TopicIDsStored, "MIG199", "ZooKeeper has the ID of every topic that has one on the brokers.",

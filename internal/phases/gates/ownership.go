@@ -8,7 +8,7 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-// ZnodeHistory is what the journal knows about /controller and /migration.
+// ZnodeHistory is the journal's record of /controller and /migration.
 type ZnodeHistory struct {
 	// Foreign: /migration had an offset before this quorum had migrated anything.
 	Foreign bool
@@ -41,8 +41,8 @@ func ForeignOffset(s facts.Snapshot) bool {
 	return okMigration && okLog && copied(m) && lg.Image.HasState && lg.Image.State == cluster.StatePreMigration
 }
 
-// NothingToDrain says why a revert need not wait for dual write; it is empty if it must, or if that is unknown.
-// stopped are the controllers that an earlier revert has stopped.
+// NothingToDrain explains why a revert need not wait for dual write; it is empty if it must, or if
+// that is unknown. stopped lists the controllers that an earlier revert has stopped.
 func NothingToDrain(s facts.Snapshot, controllers []cluster.Node, stopped []int32, known ZnodeHistory) string {
 	h, okHolder := s.Holder.Get()
 	m, okMigration := s.Migration.Get()

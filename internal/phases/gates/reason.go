@@ -21,7 +21,7 @@ type advice struct{ impact, action string }
 
 func (a advice) String() string { return strings.TrimSpace(a.impact + " " + a.action) }
 
-// Reason is what the journal keeps of a gate that did not pass.
+// Reason is the journal's record of a gate that did not pass.
 type Reason struct {
 	Gate    string `json:"gate"`
 	Unknown bool   `json:"unknown,omitempty"`

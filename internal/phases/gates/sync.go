@@ -8,7 +8,7 @@ import (
 	"migrator/internal/kafka/zksync"
 )
 
-// SyncState is what the active controller does before dual write begins or resumes.
+// SyncState is the active controller's activity before dual write begins or resumes.
 type SyncState int
 
 const (
@@ -30,10 +30,12 @@ type Sync struct {
 	Noticed time.Time
 }
 
-// Running reports work that ends by itself, and that a controller restart would only repeat.
+// Running reports whether work is in progress. The work ends without intervention, and a controller
+// restart would only repeat it.
 func (s Sync) Running() bool { return s.State == Migrating || s.State == Syncing }
 
-// Noticeable reports running work that is, or is expected to be, long enough to tell an operator.
+// Noticeable reports whether the running work takes, or is expected to take, long enough to be
+// reported to an operator.
 func (s Sync) Noticeable() bool { return s.Running() && !s.Noticed.Before(s.Begun) }
 
 // idleLog is how long the metadata log must stand still to show that its no-op records are disabled.

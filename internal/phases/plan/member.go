@@ -23,7 +23,7 @@ type Member struct {
 	Node  int32  `json:"node"`
 	Found string `json:"found,omitempty"` // when the plan was built; empty: there was none
 	File  string `json:"file,omitempty"`  // after the plan
-	// Original and Migrating are what a revert restores. They are empty if they do not change.
+	// Original and Migrating identify the files that a revert restores. They are empty if they do not change.
 	Original  string `json:"original,omitempty"`
 	Migrating string `json:"migrating,omitempty"`
 }

@@ -67,8 +67,8 @@ func (b *Builder) estimateRestart(s *plan.Step) {
 	}
 }
 
-// pollDelay is what a batch of a large cluster waits longer, because its polls are further apart
-// than poll_interval. It needs one poll to begin, and the good polls to end.
+// pollDelay returns the extra time that a batch takes in a large cluster, where polls are further
+// apart than poll_interval. A batch needs one poll to begin and good_polls polls to end.
 func (b *Builder) pollDelay() time.Duration {
 	g := b.In.Migration.Gates
 	partitions, _ := b.In.Snapshot.Partitions().Get()

@@ -9,8 +9,8 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// HookEnv returns the environment variables that tell a hook about its plan. They
-// are not part of the argv, so they do not change the digest of a plan.
+// HookEnv returns the environment variables that describe a plan to its hook. They are not part of
+// the argv, so they do not change the digest of a plan.
 func HookEnv(m config.Migration, p plan.Plan) []string {
 	row, _ := catalog.Named(p.Called())
 	unfinished := p.CleansUp() && !row.Optional
@@ -48,7 +48,7 @@ func isLastPlan(m config.Migration, name string) bool {
 // handsOver reports whether configuration management resumes after the plan.
 func (b *Builder) handsOver() bool { return isLastPlan(b.In.Migration, b.In.Plan.Name) }
 
-// thawSentence shows the approver what the hook will be told.
+// thawSentence shows the approver the input that the hook will receive.
 func thawSentence(m config.Migration, name string) string {
 	if isLastPlan(m, name) {
 		return "run the thaw hook with MIGRATOR_LAST_PLAN=true: configuration management may resume once its templates match the nodes' files"

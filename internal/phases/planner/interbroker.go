@@ -11,13 +11,13 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// interBrokerMemo is what was derived from the brokers' files of one moment.
+// interBrokerMemo caches the result derived from the brokers' files at one point in time.
 type interBrokerMemo struct {
 	files string // their hashes
 	ib    configgen.InterBroker
 }
 
-// InterBroker is what the controllers take from the brokers whose files can be read.
+// InterBroker returns the configs that the controllers inherit from the brokers whose files can be read.
 func InterBroker(m config.Migration, snap facts.Snapshot, k *Memo) (configgen.InterBroker, error) {
 	var first config.Node
 	var files [][]byte

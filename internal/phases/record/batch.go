@@ -8,9 +8,10 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// BatchLoad is what one batch of an adaptive rolling restart has cost. A zero duration was not measured.
+// BatchLoad is the measured impact of one batch of an adaptive rolling restart. A zero duration was
+// not measured.
 type BatchLoad struct {
-	Mode cluster.Mode `json:"mode"` // tells the rolling restarts of a revert apart
+	Mode cluster.Mode `json:"mode"` // distinguishes the rolling restarts of a revert
 	Size int          `json:"size"`
 	// IdleLatency and Latency are the canary's produce latency before and during the batch.
 	IdleLatency time.Duration `json:"idle_latency"`

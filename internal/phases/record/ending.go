@@ -1,7 +1,7 @@
 package record
 
-// Ending is what ends a block without `migrator retry`. A block that needs an operator's
-// decision has none, and neither has one that an earlier release wrote.
+// Ending is the condition that ends a block without `migrator retry`. A block that needs an
+// operator's decision has none, and neither does one that an earlier release wrote.
 type Ending string
 
 const (
@@ -14,8 +14,8 @@ const (
 	EndsWithData    Ending = "data"    // an emptied broker has its data again, or no partition depends on it
 )
 
-// Automatic reports that fixing the cause is enough. A node that has exited also needs a start,
-// which is what a retry does.
+// Automatic reports whether fixing the cause is enough. A node that has exited must also be
+// started, which a retry does.
 func (b Blocked) Automatic() bool {
 	return b.Gate != "" || b.Ends != "" && b.Ends != EndsWithActions && len(b.Exited) == 0
 }

@@ -7,7 +7,7 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// Absence is why a listed broker is excluded like a lost one, although nobody has lost it.
+// Absence is the reason that a listed broker is excluded like a lost broker, although it is not lost.
 type Absence string
 
 const (
@@ -15,7 +15,7 @@ const (
 	Removed  Absence = "removed"
 )
 
-// Suspended is what a plan for one broker has interrupted. It is never changed.
+// Suspended is the state that a single-broker plan has interrupted. It is immutable.
 type Suspended struct {
 	Run     *Run // nil: no plan was running
 	Blocked *BlockedState

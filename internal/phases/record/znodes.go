@@ -8,7 +8,7 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// AnyOffset stands for a comparison by an earlier release, which did not record its offset.
+// AnyOffset marks a comparison by an earlier release, which did not record its offset.
 const AnyOffset int64 = -1
 
 // ZnodeHistory also covers a lost journal: in phase initial, no broker follows the quorum.

@@ -6,14 +6,15 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// leaderShare bounds a broker's leaders during a batch, relative to those that prefer it. Kafka's
-// rack-aware assignment gives all leaders of a rack to the next rack. So the bound is what the
-// largest batch costs with three racks and an even assignment, which is 1.3 for the default.
+// leaderShare limits the partitions that a broker leads during a batch, relative to those for which
+// it is the preferred leader. Kafka's rack-aware assignment moves all leaders of a rack to the next
+// rack. The limit is therefore the ratio that the largest batch causes with three racks and an even
+// assignment, which is 1.3 for the default.
 func leaderShare(maxBatch, brokers int) float64 {
 	return max(1.3, 1+3*float64(maxBatch)/float64(brokers))
 }
 
-// Layout tells which brokers can restart together.
+// Layout determines which brokers can restart together.
 type Layout struct {
 	maxBatch           int
 	racks              map[int32]string

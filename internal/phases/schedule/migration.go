@@ -7,8 +7,8 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// WithMigration adds the time of the metadata migration to the last restart before it. Kafka
-// begins that migration by itself, so no window can hold it afterward.
+// WithMigration adds the time of the metadata migration to the last restart before it. Kafka begins
+// that migration automatically, so no window can delay it afterward.
 func WithMigration(step plan.Step, p plan.Plan, done map[string]time.Time) plan.Step {
 	i := slices.IndexFunc(p.Steps, func(s plan.Step) bool { return s.Kind == plan.Copy })
 	otherRestart := func(s plan.Step) bool { return s.Kind == plan.Roll && s.ID != step.ID && done[s.ID].IsZero() }

@@ -115,8 +115,8 @@ func waitFor(window calendar.Window) *Hold {
 // Clock formats a time in UTC, like every other time in a status or on a page.
 func Clock(t time.Time) string { return t.UTC().Format("Mon 2006-01-02 15:04 UTC") }
 
-// Describe tells an approver when a plan would start, and what happens if it overruns.
-// It is empty without windows, and for a revert.
+// Describe explains to an approver when a plan would start, and what happens if it overruns. It is
+// empty without windows, and for a revert.
 func Describe(w *config.Windows, p plan.Plan, now time.Time) string {
 	if w == nil || p.Revert {
 		return ""

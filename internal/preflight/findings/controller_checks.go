@@ -11,7 +11,8 @@ import (
 	"migrator/internal/phases/planner"
 )
 
-// carried is what the controllers take from the brokers; empty where MIG301 or MIG341 says why not.
+// carried returns the configs that the controllers inherit from the brokers. If they cannot be
+// derived, the result is empty, and MIG301 or MIG341 reports the reason.
 func (l *look) carried() configgen.InterBroker {
 	ib, _ := planner.InterBroker(l.s.Migration, l.s.Snapshot, nil)
 	return ib

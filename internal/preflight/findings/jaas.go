@@ -36,7 +36,7 @@ func serverSections(listener string) []string {
 // zooKeeperSection is the default of zookeeper.sasl.clientconfig.
 const zooKeeperSection = "Client"
 
-// controllersHave says that every controller's JAAS file was read, and has one of the sections.
+// controllersHave reports whether every controller's JAAS file was read and has one of the sections.
 func (l *look) controllersHave(sections ...string) bool {
 	return !slices.ContainsFunc(l.s.Migration.Nodes, func(n config.Node) bool {
 		_, ok := l.jaasLogin(n, sections...)

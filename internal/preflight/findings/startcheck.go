@@ -7,7 +7,7 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// eachStart notes what see says of the start checks, each cause once.
+// eachStart records one finding for each distinct cause that see returns for the start checks.
 func (l *look) eachStart(fix string, see func(n config.Node, version string, f facts.Fact[facts.StartCheck]) []string) {
 	nodes := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
@@ -21,8 +21,8 @@ func (l *look) eachStart(fix string, see func(n config.Node, version string, f f
 	l.foundOnNodes(nodes, fix)
 }
 
-// javaMustWait says that the cluster started from a Kafka that does not support Java 17.
-// Its Java can change only after the plan software.
+// javaMustWait reports whether the cluster started from a Kafka version that does not support Java
+// 17. Its Java version can change only after the `software` plan.
 func (l *look) javaMustWait() bool {
 	v, _ := cluster.ParseVersion(l.s.Migration.Kafka.Version)
 	return !v.AtLeast(3, 1) && !l.s.Snapshot.Ended()

@@ -127,7 +127,7 @@ func (e *Estimate) Finish() string {
 	return schedule.Clock(*e.EarliestFinish)
 }
 
-// Outlook says how long the fleet takes, and what that assumes.
+// Outlook describes the estimated duration of the fleet's migration and its assumptions.
 func (r Report) Outlook() []string {
 	restarts, work, guessed := 0, 0.0, 0
 	var unknown []string

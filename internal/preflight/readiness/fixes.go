@@ -45,7 +45,7 @@ func fixesOf(clusters []Cluster) []Fix {
 	return out
 }
 
-// held reports that the cluster cannot go on.
+// held reports whether the cluster is unable to proceed.
 func (c Cluster) held() bool { return c.Verdict == Blocked || c.Verdict == Unknown }
 
 func (c Cluster) toFix() []preflight.Cause {

@@ -29,7 +29,7 @@ func deliveries(ctx context.Context, s *findings.Survey, memory *Cache, now time
 	for _, n := range s.Migration.Nodes {
 		file, known := s.Snapshot.Files[n.ID].Get()
 		if n.Deliver == nil || !known || s.Machines[n.ID].OutOfReach() {
-			continue // other findings say why
+			continue // other findings report the cause
 		}
 		if coming == nil {
 			coming = memory.validations.plannedFiles(s.Migration, s.Snapshot)

@@ -92,7 +92,7 @@ func (e *entrypointSurvey) statefulSet(ctx context.Context, set findings.Set) {
 func (e *entrypointSurvey) service(ctx context.Context, n config.Node) {
 	files := e.files(n)
 	if len(files) == 0 {
-		return // other findings say why
+		return // other findings report the cause
 	}
 	var host remote.Node
 	var seen deliver.Service

@@ -111,7 +111,7 @@ func (n Namespace) complete(ctx context.Context) (Namespace, error) {
 }
 
 // Describe adds the pods and the controllers' manifest to a cluster that was discovered through
-// ZooKeeper. ownLogin says that this was done with the chart's credentials.
+// ZooKeeper. ownLogin is true if the discovery used the chart's credentials.
 func (n Namespace) Describe(ctx context.Context, c *draft.Cluster, ownLogin bool) error {
 	first := n.brokers[0]
 	if first.node.Starter == "" || first.node.Storage == "" {

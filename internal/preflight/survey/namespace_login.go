@@ -121,7 +121,7 @@ func fromSecret(p config.Pod, k kube.SecretKey, format string) *config.SecretSou
 	return &config.SecretSource{Command: p.Kubectl("get", "secret", k.Secret, "--output=go-template="+strings.ReplaceAll(format, "%s", value))}
 }
 
-// describeLogin secures the controller listener as the chart would in KRaft mode. own says that
+// describeLogin secures the controller listener as the chart would in KRaft mode. own is true if
 // the cluster was discovered with the chart's credentials.
 func (n Namespace) describeLogin(c *draft.Cluster, pods *draft.Pods, own bool) {
 	if own && len(n.login.kafka.Bootstrap) > 0 {

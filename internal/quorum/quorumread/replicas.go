@@ -22,7 +22,7 @@ import (
 type replica struct {
 	dir, topic string
 	number     int32
-	state      kraftlog.Partition // in the history that goes on
+	state      kraftlog.Partition // in the surviving history
 }
 
 // ForkedReplicas lists the partitions of a stopped broker that contain records that their current

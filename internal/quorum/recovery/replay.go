@@ -11,8 +11,8 @@ import (
 	"migrator/internal/quorum"
 )
 
-// ReplayError says why a controller would crash on this node's metadata log. It is nil for a
-// node without a log, and for a log that is only newer than our reader.
+// ReplayError returns the reason that a controller would crash on this node's metadata log. It is
+// nil for a node without a log, and for a log that is only newer than our reader.
 func (m Host) ReplayError() error {
 	if !m.Folder.HasLog() {
 		return nil

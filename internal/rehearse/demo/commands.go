@@ -12,8 +12,8 @@ import (
 	"migrator/internal/quorum"
 )
 
-// Inspection is what preflight, plan and quorum status show of a simulated cluster. They
-// read a real cluster directly, but this one exists only in the demo's memory.
+// Inspection contains the data that preflight, plan and quorum status show for a simulated cluster.
+// They read a real cluster directly, but this one exists only in the demo's memory.
 type Inspection struct {
 	Status    status.Status
 	Preflight preflight.Report

@@ -18,7 +18,7 @@ type script struct {
 	windows     *config.Windows
 	soak        time.Duration
 	restart     time.Duration  // of a broker; 0: a few seconds
-	upgradeFrom string         // the Kafka version of a cluster that goes on to 4.x
+	upgradeFrom string         // the Kafka version of a cluster that is then upgraded to 4.x
 	prepare     func(*cluster) // before the service starts
 	skipTo      string         // the plans before this one run at full speed; theEnd: all
 	fault       string         // injected then

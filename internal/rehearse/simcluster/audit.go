@@ -29,7 +29,7 @@ const (
 	RuleProgress     Rule = "progress" // the step completes after a repair
 )
 
-// Orders are what the operator has asked for, whatever migrator has recorded.
+// Orders are the operator's requests, regardless of what migrator has recorded.
 type Orders struct {
 	PausedAt   time.Time // when a pause was acknowledged; zero after a resume or an approval
 	Windows    *config.Windows
@@ -54,7 +54,7 @@ type audit struct {
 	unstable instability
 }
 
-// instability is what polls have shown since finalize was scheduled.
+// instability tracks the problems that polls have shown since finalize was scheduled.
 type instability struct {
 	polled           time.Time
 	outage, diverged time.Duration
@@ -171,7 +171,7 @@ func (c *Cluster) topicsMissingInZooKeeper() []string {
 	return slices.DeleteFunc(slices.Clone(c.topicNames()), func(name string) bool { return c.zk.topics[name] != nil })
 }
 
-// Obligations is what migrator owes the cluster at one moment.
+// Obligations lists migrator's outstanding obligations to the cluster at one point in time.
 type Obligations struct {
 	Stopped []int32 // nodes that migrator has stopped and that have not been started since
 	// Handover: a revert has stopped a controller, and no ZooKeeper-mode controller has taken over.

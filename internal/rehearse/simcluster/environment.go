@@ -28,7 +28,7 @@ type unmountedDisk struct {
 	found bool // a stop command has found the broker dead
 }
 
-// LostCommand is what happens to the next stop or kill command whose connection breaks.
+// LostCommand is the outcome of the next stop or kill command whose connection breaks.
 type LostCommand int
 
 // The fates of a command.

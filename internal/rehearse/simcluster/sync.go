@@ -112,7 +112,8 @@ func (c *Cluster) syncHoldsBrokers() bool {
 	return c.syncing() && slices.ContainsFunc(c.brokers(), func(n *node) bool { return n.inMode(cluster.ZKMigrating) })
 }
 
-// electDuringSync moves the leaders of fenced brokers. The controller does that whether or not it can tell the others.
+// electDuringSync moves the leaders of fenced brokers. The controller does that whether or not it
+// can notify the other brokers.
 func (c *Cluster) electDuringSync() {
 	if !c.syncHoldsBrokers() {
 		return

@@ -94,7 +94,7 @@ type identity struct {
 	expires time.Time // of the ticket cache; zero with a keytab
 	quirks  quirks
 	hosts   map[string]string  // the name in a server's principal, by the name that we connect to
-	failed  map[string]failure // by host; "" stands for every host
+	failed  map[string]failure // by host; "" means every host
 }
 
 type failure struct {

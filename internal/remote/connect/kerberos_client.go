@@ -20,7 +20,7 @@ import (
 	"migrator/internal/config"
 )
 
-// quirks are what a login has found out about a KDC.
+// quirks are the KDC-specific behaviors that a login has detected.
 type quirks struct {
 	// kvno is the KDC's version of the key. Like Java, migrator takes the keytab's newest key for
 	// it, because Active Directory counts versions without regard to exported keytabs.

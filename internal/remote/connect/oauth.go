@@ -112,7 +112,7 @@ type tokenSource struct {
 const (
 	tokenLimit = 15 * time.Second // of one request
 	tokenPause = 5 * time.Second  // after a failed one
-	// defaultLifetime is assumed for a token that does not tell its own.
+	// defaultLifetime is assumed for a token that does not specify a lifetime.
 	defaultLifetime = time.Minute
 )
 

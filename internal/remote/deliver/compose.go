@@ -36,7 +36,7 @@ func toCompose(ctx context.Context, host remote.Node, n config.Node, c Change) e
 // override is a change of the override file.
 type override struct {
 	old, file []byte
-	// project and service are what Compose makes of its files with the new one.
+	// project and service are the configuration that Compose resolves with the new override file.
 	project project
 	service service
 }

@@ -44,9 +44,9 @@ func To(ctx context.Context, host remote.Node, n config.Node, c Change) error {
 	return nil
 }
 
-// Check tries the delivery of each file that a node has or will get, and changes nothing.
-// It returns the variables that the first file lacks, which its delivery would remove.
-// existing says that the node has the first file already.
+// Check tries the delivery of each file that a node has or will get, and changes nothing. It
+// returns the variables that the first file lacks, which its delivery would remove. existing is
+// true if the node already has the first file.
 func Check(ctx context.Context, host remote.Node, n config.Node, existing bool, files [][]byte) (dropped []string, err error) {
 	d := n.Deliver
 	var env map[string]string
@@ -105,7 +105,7 @@ func changes(clusterID string, existing bool, files [][]byte) []Change {
 	return out
 }
 
-// Input is what the operator's command reads from standard input.
+// Input is the data that the operator's command reads from standard input.
 type Input struct {
 	Migration string            `json:"migration"`
 	ClusterID string            `json:"cluster_id"`

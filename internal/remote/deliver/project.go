@@ -81,7 +81,7 @@ func (s service) variables() map[string]string {
 // rejectedError is a failure that a repetition would not cure, as opposed to an unreachable host.
 type rejectedError struct{ error }
 
-// docker runs a command that must succeed. name is what errors call it.
+// docker runs a command that must succeed. name identifies the command in errors.
 func docker(ctx context.Context, host remote.Node, name string, input []byte, argv ...string) (string, error) {
 	res, err := remote.Pipe(ctx, host, argv, input, remote.MaxFile)
 	if err == nil && res.Exit != 0 {

@@ -19,7 +19,7 @@ import (
 type Service struct {
 	// Digest changes with anything that can change what the entrypoint does, except the image's content.
 	Digest string
-	// Losses say which log directories a new container would not get, and why.
+	// Losses lists the log directories that a new container would not get, and why.
 	Losses []string
 	// lostByUp are the losses that even `docker compose up` causes, which passes on anonymous volumes.
 	lostByUp []string
@@ -133,7 +133,8 @@ func passedOn(present, planned mount) bool {
 	return present.anonymous() && (len(planned.Target) < len(present.Target) || planned.Type == "volume" && planned.Source == "" && planned.Target == present.Target)
 }
 
-// storageLoss says why a new container would not have the content of dir, or is empty.
+// storageLoss explains why a new container would not have the content of dir. It returns "" if the
+// content is preserved.
 func storageLoss(dir string, planned, present []mount, exists bool) string {
 	next, now := mountOf(dir, planned), mountOf(dir, present)
 	switch {

@@ -17,8 +17,8 @@ import (
 )
 
 // TryEntrypoint starts a trial container of the node's Compose service with each of the files,
-// delivered as a step would deliver it, and returns the faults. existing says that the node has
-// the first file already. An error means that the result is unknown.
+// delivered as a step would deliver it, and returns the faults. existing is true if the node
+// already has the first file. An error means that the result is unknown.
 func TryEntrypoint(ctx context.Context, host remote.Node, n config.Node, clusterID string, existing bool, files [][]byte) ([]string, error) {
 	t := trials{host: host, node: n, clusterID: clusterID}
 	err := t.run(ctx, changes(clusterID, existing, files))

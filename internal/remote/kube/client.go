@@ -129,7 +129,7 @@ func (c *client) proxy(ctx context.Context) (string, error) {
 	}
 	exited, started := make(chan struct{}), make(chan error, 1)
 	go func() {
-		_ = cmd.Wait() // its last line says why
+		_ = cmd.Wait() // the last line of output contains the cause
 		_ = into.Close()
 		close(exited)
 	}()

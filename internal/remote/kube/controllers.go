@@ -18,7 +18,7 @@ type Controllers struct {
 	Stores      []Store
 }
 
-// What migrations.yaml must say about the generated controllers.
+// Values that migrations.yaml must specify for the generated controllers.
 const (
 	ControllerContainer = "controller"
 	ControllerLogDir    = dataDir + "/metadata" // below the mount point, so that a revert can rename it

@@ -51,7 +51,8 @@ func (n *Node) entries(w workload, clusterID string, original, file []byte) (map
 	return map[string][]byte{n.Name + ".env": exportLines(variables)}, err
 }
 
-// entrypointVariables are what Bitnami's entrypoint needs in addition to the changed file.
+// entrypointVariables returns the variables that Bitnami's entrypoint needs in addition to the
+// changed file.
 func entrypointVariables(w workload, delta configgen.Delta, clusterID string) configgen.Delta {
 	if !w.bitnami() || len(delta.Keys()) == 0 {
 		return configgen.Delta{}

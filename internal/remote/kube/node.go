@@ -142,7 +142,7 @@ func (n *Node) ExecContainer(ctx context.Context) (name string, err error) {
 		}
 		if p.Metadata.UID == "" {
 			if _, err := n.workload(limited); err != nil {
-				return "", err // it will not come by itself
+				return "", err // waiting will not make the pod appear
 			}
 		}
 		if sleep.For(limited, pollInterval) != nil {

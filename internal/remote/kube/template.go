@@ -187,7 +187,8 @@ func initContainer(main container, edits string) container {
 	return c
 }
 
-// additions are what the set lacks. With OnDelete, the changed template restarts no pod.
+// additions returns the patch operations that add the StatefulSet's missing parts. With OnDelete,
+// the changed template restarts no pod.
 func (w workload) additions(layout Layout) []patchOp {
 	var ops []patchOp
 	if w.Spec.UpdateStrategy.Type != "OnDelete" {

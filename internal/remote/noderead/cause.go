@@ -101,8 +101,9 @@ type ServerLog struct {
 	Idle time.Duration
 }
 
-// Cause finds what the log says about the current state of the process: for a stopped one, the
-// error that ended its last run; for a running one, an error of the last minute. It is nil without one.
+// Cause returns the logged error that explains the current state of the process, or nil if there is
+// none. For a stopped process, this is the error that ended its last run. For a running process, it
+// is an error from the last minute.
 func (l ServerLog) Cause() *facts.Cause {
 	type hit struct {
 		at    time.Time

@@ -17,8 +17,9 @@ import (
 // causeBytes of a log file hold a whole failed start, with its dumps of the configuration.
 const causeBytes = 256 << 10
 
-// FindCause reads a controller's server log from the files that migrations.yaml names, or else
-// from its service manager. Without a cause, the error says whether a log could not be read.
+// FindCause reads a controller's server log from the files that migrations.yaml names, or else from
+// its service manager. If it finds no cause, it returns an error for any log that could not be
+// read.
 func FindCause(ctx context.Context, host remote.Node, n config.Node, running bool) (*facts.Cause, error) {
 	if len(n.Logs.Files) == 0 {
 		log, err := managerLog(ctx, host, n, running)
@@ -75,7 +76,7 @@ func managerLog(ctx context.Context, host remote.Node, n config.Node, running bo
 	var ended string
 	var err error
 	if unit, ok := n.Unit(); ok {
-		// -b: a failure from before the last boot says nothing about this one.
+		// -b: a failure from before the last boot is irrelevant to the current failure.
 		argv = []string{"journalctl", "-u", unit, "-b", "-o", "cat", "--no-pager", "-n", "2000"}
 		if running {
 			argv = append(argv, "--since=-60s")

@@ -91,7 +91,7 @@ func (s setting) removedHandler() bool {
 	return strings.HasPrefix(s.value, "org.apache.kafka.common.security.oauthbearer.secured.")
 }
 
-// kafkaConfig tells Kafka's own configs from those of plugins, whose classes may be optional.
+// kafkaConfig distinguishes Kafka's own configs from those of plugins, whose classes may be optional.
 func kafkaConfig(key string) bool {
 	_, known := configdef.Find(configdef.Broker, listenerPrefix.ReplaceAllString(key, "$2"))
 	return known

@@ -44,7 +44,7 @@ func inspect(ctx context.Context, host remote.Node, home, link string) (installa
 	return out, err
 }
 
-// differs says how an installation is not the wanted version; empty if it is.
+// differs describes how an installation differs from the wanted version. It returns "" if they match.
 func (i installation) differs(home, want string) string {
 	switch {
 	case i.hidden:
@@ -105,8 +105,8 @@ func checkBack(ctx context.Context, host remote.Node, back []string, previous st
 	return nil, err
 }
 
-// Installed verifies, between install and start, that a node now has a version.
-// verified is false if neither the command nor `installed` tells.
+// Installed verifies, between install and start, that a node now has a version. verified is false
+// if neither the command nor `installed` reveals the version.
 func Installed(ctx context.Context, host remote.Node, s config.Software, command []string, version string) (verified bool, err error) {
 	if s.Unverified {
 		return false, nil
@@ -167,7 +167,7 @@ func below(p, dir string) (rest string, ok bool) {
 	return strings.CutPrefix(p, dir+"/")
 }
 
-// locate finds out through which path a process reaches its installation. fault says why
+// locate determines the path through which a process reaches its installation. fault explains why
 // replacing the link would not change its JARs.
 func locate(ctx context.Context, host remote.Node, n config.Node, link noderead.Link, process jvm) (m move, fault string, err error) {
 	m = move{from: []string{link.Path}, to: link.Target, cwd: process.cwd}

@@ -17,8 +17,8 @@ var (
 	errNoUser    = errors.New("migrator cannot run commands as the user of its process")
 )
 
-// runAs runs a shell script, followed by its arguments, with the first of the prefixes that
-// works. The script prints "probing" first, which tells its output from that of a prefix.
+// runAs runs a shell script, followed by its arguments, with the first of the prefixes that works.
+// The script prints "probing" first, which distinguishes its output from that of a prefix.
 func runAs(ctx context.Context, host remote.Node, inside []string, prefixes [][]string, script []string, input []byte) (string, error) {
 	for _, prefix := range prefixes {
 		text, err := remote.Feed(ctx, host, slices.Concat(inside, prefix, []string{"sh", "-c"}, script), input)

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// unit is what systemd will start. Its environment may contain secrets.
+// unit describes the process that systemd will start. Its environment may contain secrets.
 type unit struct {
 	loaded           bool
 	user, directory  string

@@ -19,7 +19,7 @@ const (
 	ClusterIDResult = "cluster-id"
 )
 
-// FakeJava stands in for java and for Bitnami's wait-for-port. It saves the file with which Kafka
+// FakeJava is a stub for java and for Bitnami's wait-for-port. It saves the file with which Kafka
 // would start and the cluster ID with which a volume would be formatted, and otherwise succeeds.
 const FakeJava = `#!/bin/sh
 case " $* " in
@@ -54,7 +54,7 @@ type Case struct {
 	Planned map[string]string
 	Changed []string // keys that migrator delivers
 	Empty   bool     // the volume is new
-	// MustFormat says that nothing else would format a new volume.
+	// MustFormat is true if nothing else would format a new volume.
 	MustFormat bool
 	// Harmless reports whether the image may add a config that is not planned. nil allows none.
 	Harmless func(key string) bool

@@ -7,8 +7,8 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// Permissions says what a user may do. Each field is empty if the user has the
-// permission, and otherwise the reason why not.
+// Permissions describes what a user may do. Each field is empty if the user has the permission, and
+// otherwise the reason for the denial.
 //
 // The engine checks the role of an approval again when it starts the plan, because the
 // plan on offer can change after the request was admitted.

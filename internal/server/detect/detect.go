@@ -23,7 +23,7 @@ const (
 	lockExpiry = 20 * time.Second
 )
 
-// Service says where to look for a `migrator serve` that manages a cluster.
+// Service specifies where to look for a `migrator serve` that manages a cluster.
 type Service struct {
 	Cluster config.Migration
 	DataDir string

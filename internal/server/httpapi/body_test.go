@@ -78,7 +78,7 @@ func TestPost_AcceptsBodyAtTheLimit(t *testing.T) {
 	}
 }
 
-// `curl -d` sends this content type unless it is told otherwise.
+// `curl -d` sends this content type by default.
 func TestPost_ReadsJSONThatIsLabeledAsAForm(t *testing.T) {
 	m := waiting()
 	w := post(newServer(t, m, nil), "/api/v1/migrations/payments/pause", `{"actor":"deploy-job"}`, withContentType(formType))

@@ -6,7 +6,7 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// severityGauges tell on-call whether a cluster needs attention.
+// severityGauges show the on-call operator whether a cluster needs attention.
 type severityGauges struct{ severity, condition, approvalPending *prometheus.Desc }
 
 func newSeverityGauges() severityGauges {

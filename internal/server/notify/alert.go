@@ -28,8 +28,8 @@ func (k Kind) isAlert() bool { return k == Critical || k == Warning || k == Stop
 // because anything else would open an incident that nothing resolves.
 func accepts(r config.Receiver, k Kind) bool { return r.Kind != config.PagerDuty || k.isAlert() }
 
-// resolves reports whether a receiver is notified of the end of an alert. A blocked plan
-// ends when an operator acts, which only an incident tracker needs to be told.
+// resolves reports whether a receiver is notified of the end of an alert. A blocked plan ends when
+// an operator acts, so only an incident tracker needs that notification.
 func resolves(r config.Receiver, k Kind) bool {
 	return k.isAlert() && (k != Stopped || r.Kind == config.PagerDuty)
 }

@@ -19,7 +19,7 @@ const lockLookup = 3 * time.Second
 
 var errHeld = errors.New("holds the lock")
 
-// locks is what ZooKeeper says about each cluster to a service that does not run yet.
+// locks is each cluster's lock state in ZooKeeper, as seen by a service that is not running yet.
 type locks struct {
 	free, silent []string
 	stale        map[string]string // why the journal is out of date

@@ -21,7 +21,7 @@ const (
 
 var errStopping = errors.New("the service is stopping")
 
-// Changes are what a reload has found.
+// Changes are the differences that a reload has found.
 type Changes struct {
 	Added []string
 	// Pending are the changes that take effect only after a restart.

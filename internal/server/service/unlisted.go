@@ -6,7 +6,7 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// work is what a journal says was going on when its service stopped.
+// work is the activity that a journal shows as in progress when its service stopped.
 type work struct {
 	clusterID, step string
 	stopped         []int32

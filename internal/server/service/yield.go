@@ -49,7 +49,8 @@ func (s *standby) resume(ctx context.Context) (bool, error) {
 	}
 }
 
-// findRival asks ZooKeeper whether another service has taken over, because the mirror cannot tell.
+// findRival checks in ZooKeeper whether another service has taken over, because the mirror cannot
+// provide that information.
 func (s *standby) findRival(ctx context.Context, seen bool) error {
 	var store *journal.Store
 	if _, err := os.Stat(journal.File(s.pair.Data)); err == nil {

@@ -7,10 +7,10 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.server.util.KafkaScheduler;
 
-/** Opens each folder named on standard input as a starting node of Kafka 3.9 does, and prints where its log ends. */
+/** Opens each directory listed on standard input as Kafka 3.9 does at startup, and prints where its log ends. */
 public class OpenLog {
     public static void main(String[] args) {
-        var scheduler = new KafkaScheduler(1); // not started: nothing may touch a folder after its answer
+        var scheduler = new KafkaScheduler(1); // not started: a directory must not be touched after its result is printed
         int size = 8 << 20;
         var config = new MetadataLogConfig(size, size, Long.MAX_VALUE, -1, -1, size, size, 3_600_000, 1);
         for (var in = new Scanner(System.in); in.hasNextLine(); ) {

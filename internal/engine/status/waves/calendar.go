@@ -21,7 +21,7 @@ type Day struct {
 	Entries []Entry   `json:"entries"`
 }
 
-// EntryKind is what a calendar entry stands for.
+// EntryKind is the type of a calendar entry.
 type EntryKind string
 
 // The kinds.

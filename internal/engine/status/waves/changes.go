@@ -15,8 +15,8 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// Changes are what a plan does, without the size of the cluster, and with placeholders for
-// its hosts and IDs. Plans with different changes are in different groups.
+// Changes describes the effects of a plan, without the size of the cluster, and with placeholders
+// for its hosts and IDs. Plans with different changes are in different groups.
 type Changes struct {
 	Steps    []string     `json:"steps"`
 	Files    []FileChange `json:"files"`

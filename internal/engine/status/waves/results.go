@@ -7,7 +7,7 @@ type Approval struct {
 	Confirm string `json:"confirm,omitempty" description:"the cluster's name again, required for an irreversible plan"`
 }
 
-// Outcome is what a fleet command did to one cluster.
+// Outcome is the result of a fleet command for one cluster.
 type Outcome string
 
 // The outcomes.

@@ -184,7 +184,7 @@ func (r Review) Members() []Member {
 	return out
 }
 
-// Start says what an approval would do now.
+// Start describes what an approval would do now.
 func (m Member) Start() string {
 	text := "Can start now."
 	switch {

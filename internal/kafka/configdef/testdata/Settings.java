@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** Prints Kafka's settings of brokers and topics, a line each: see configdef.go. */
+/** Prints Kafka's broker and topic configs, one per line. See configdef.go. */
 public class Settings {
     public static void main(String[] none) throws Exception {
         print("broker", kafka.server.KafkaConfig.configDef());
