@@ -34,9 +34,9 @@ type Part struct {
 // At formats a location in the page as path:line.
 func (p Page) At(line int) string { return fmt.Sprintf("%s:%d", p.Path, line) }
 
-// Read reads README.md and every page below docs.
+// Read reads the top-level pages and every page below docs.
 func Read(root string) ([]Page, error) {
-	paths := []string{"README.md"}
+	paths := []string{"README.md", "CHANGELOG.md", "CONTRIBUTING.md"}
 	err := fs.WalkDir(os.DirFS(root), "docs", func(path string, _ fs.DirEntry, err error) error {
 		if strings.HasSuffix(path, ".md") {
 			paths = append(paths, path)
