@@ -17,7 +17,7 @@ export GOFLAGS := $(GOFLAGS) $(BUILD_FLAGS)
 # The compiler and the linters spend much of their time on garbage collection.
 lint check test: export GOGC = 400
 
-.PHONY: help build lint check test nightly affected suites quorum sim demo rehearse jars sshd kdc chromium pictures gallery promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
+.PHONY: help build lint check test nightly affected suites quorum sim demo rehearse jars sshd kdc chromium pictures gallery promtool hosts hosts-tools update fix fuzz bench licences install package macos vuln go clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
@@ -96,6 +96,7 @@ promtool: ## install Prometheus and promtool into .lab, for the tests of metrics
 update: ## rewrite golden files and docs/reference; review the diff before you commit it
 	$(GO) test ./internal/configgen ./internal/config ./internal/preflight/draft ./internal/phases/runbook ./web ./cmd/migrator -update
 	$(GO) test ./test/monitoring -run TestMetricsReference -update
+	$(GO) test ./test/compat ./internal/server/httpapi -run TestReleased -update
 
 vuln: ## check for known vulnerabilities; needs internet access to VULN_DB, so no test runs it
 	GOFLAGS= $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0 -db $(VULN_DB) ./cmd/migrator
@@ -118,6 +119,9 @@ install: build licences ## install the binary, man pages, shell completions and 
 
 package: build licences ## build a deb, an rpm and a tar.gz for each of ARCHS, with checksums and an SBOM, in bin/package
 	sh deploy/package/package.sh $(OUT) $(ARCHS)
+
+macos: ## cross-compile for macOS into bin/darwin-ARCH; these binaries are untested
+	@for arch in $(ARCHS); do GOOS=darwin GOARCH=$$arch $(MAKE) -s build OUT=$(OUT)/darwin-$$arch || exit; done
 
 clean: ## remove the build output, but keep the JARs
 	rm -rf $(OUT)

@@ -1,6 +1,6 @@
 #!/bin/sh
-# install.sh OUT PREFIX: what `make build licences` left in OUT, what the program itself
-# tells of its commands, and the manual, into the folders below PREFIX where systems look.
+# install.sh OUT PREFIX: installs the output of `make build licences`, the man pages, the shell
+# completions and the manual under PREFIX.
 set -eu
 out=$1 share=$2/share
 mkdir -p "$2" 2>/dev/null && [ -w "$2" ] || {
@@ -15,9 +15,9 @@ gzip -9nf "$share"/man/man1/migrator*.1
 "$out/migrator" completion zsh > "$share/zsh/site-functions/_migrator"
 "$out/migrator" completion fish > "$share/fish/vendor_completions.d/migrator.fish"
 
-# The manual keeps its folders, so that its links lead somewhere.
+# The manual keeps its directory layout, so that relative links work.
 manual=$share/doc/migrator
-install -D -m 0644 -t "$manual" README.md LICENSE migrations.yaml "$out/LICENCES"
+install -D -m 0644 -t "$manual" README.md CHANGELOG.md CONTRIBUTING.md LICENSE migrations.yaml "$out/LICENCES"
 find docs deploy/grafana deploy/kubernetes deploy/nginx deploy/prometheus deploy/package/migrator.service -type f ! -name '*.test.yml' | while read -r file; do
 	mode=0644
 	[ ! -x "$file" ] || mode=0755

@@ -1,9 +1,9 @@
 # Defines the deb and rpm packages. package.sh builds them in a directory that is laid out like a
-# root file system, and sets ARCH, RELEASE and SOURCE_DATE_EPOCH.
+# root file system, and sets ARCH, RELEASE, REVISION and SOURCE_DATE_EPOCH.
 name: migrator
 arch: ${ARCH}
 version: ${RELEASE}
-release: "1"
+release: ${REVISION}
 section: admin
 maintainer: migrator
 license: Apache-2.0

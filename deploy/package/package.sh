@@ -1,7 +1,7 @@
 #!/bin/sh
-# package.sh OUT ARCH...: a deb, an rpm and a tar.gz for each architecture, the list of
-# what they contain (CycloneDX) and SHA256SUMS into OUT/package, from the program that
-# `make build licences` left in OUT. The same commit gives the same bytes.
+# package.sh OUT ARCH...: writes a deb, an rpm and a tar.gz for each architecture to OUT/package,
+# with a CycloneDX SBOM and SHA256SUMS. It needs the output of `make build licences` in OUT.
+# The build is reproducible.
 set -eu
 nfpm=github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.2
 cyclonedx=github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
@@ -10,19 +10,20 @@ out=$(realpath "$1")
 shift
 GO=${GO:-go}
 RELEASE=$(cat internal/base/buildinfo/RELEASE)
+REVISION=$(sh deploy/package/revision.sh)
 : "${SOURCE_DATE_EPOCH:=$(git log -1 --format=%ct 2>/dev/null || stat -c %Y internal/base/buildinfo/RELEASE)}"
-export GO RELEASE SOURCE_DATE_EPOCH
+export GO RELEASE REVISION SOURCE_DATE_EPOCH
 umask 022
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
-# Tools run here, whatever the program is built for.
+# The tools are built for this host, regardless of the target architecture.
 for tool in "$nfpm" "$cyclonedx"; do
 	sh deploy/package/tool.sh "$work/tools" "$tool"
 done
 
-# What is the same for all architectures; the program tells of itself, so it is this machine's.
+# These files are the same for all architectures. The native binary generates the man pages.
 root=$work/root name=migrator-$RELEASE
 sh deploy/package/install.sh "$out" "$root/usr"
 install -D -m 0644 deploy/package/migrator.service "$root/usr/lib/systemd/system/migrator.service"
@@ -44,8 +45,8 @@ for ARCH; do
 		--transform "s,^\.,$name," --exclude=./lib . | gzip -n > "$out/package/$name-linux-$ARCH.tar.gz"
 done
 # It warns that migrator itself is in no module proxy.
-PATH="$("$GO" env GOROOT)/bin:$PATH" GOFLAGS=-trimpath "$work/tools/cyclonedx-gomod" bin -json -licenses -noserial -notimestamp -version "$RELEASE" -output "$out/package/$name.cdx.json" "$out/migrator" 2> "$work/said" || {
-	cat "$work/said" >&2
+PATH="$("$GO" env GOROOT)/bin:$PATH" GOFLAGS=-trimpath "$work/tools/cyclonedx-gomod" bin -json -licenses -noserial -notimestamp -version "$RELEASE" -output "$out/package/$name.cdx.json" "$out/migrator" 2> "$work/errors" || {
+	cat "$work/errors" >&2
 	exit 1
 }
 (cd "$out/package" && sha256sum -- * > SHA256SUMS)

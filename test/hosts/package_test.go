@@ -130,8 +130,13 @@ func TestDeb_MigratesLocalNodes(t *testing.T) {
 
 func buildPackage(t *testing.T, kind string) string {
 	t.Helper()
+	return buildPackageIn(t, "../..", kind)
+}
+
+func buildPackageIn(t *testing.T, source, kind string) string {
+	t.Helper()
 	out := t.TempDir()
-	if output, err := exec.CommandContext(t.Context(), "make", "-C", "../..", "package", "OUT="+out, "ARCHS="+runtime.GOARCH).CombinedOutput(); err != nil {
+	if output, err := exec.CommandContext(t.Context(), "make", "-C", source, "package", "OUT="+out, "ARCHS="+runtime.GOARCH).CombinedOutput(); err != nil {
 		t.Fatalf("make package: %v\n%s", err, output)
 	}
 	found, err := filepath.Glob(out + "/package/*." + kind)

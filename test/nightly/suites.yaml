@@ -73,6 +73,21 @@ suites:
       - TestRPM_Lifecycle
       - TestImage_Serves
 
+  - name: package-upgrade
+    covers: [engine, deploy/package, internal/base/buildinfo, internal/datadir/journal, internal/server/service, cmd/migrator/unfilled.yaml]
+    prepare: sh test/hosts/install.sh
+    package: test/hosts
+    tests:
+      - TestDeb_UpgradesAServiceInTheMiddleOfASoak
+
+  - name: platforms
+    covers: [deploy/package, Makefile, cmd/migrator, internal/remote, internal/datadir/..., internal/rehearse/lab]
+    prepare: sh test/nightly/tools.sh qemu-aarch64:qemu-user
+    package: test/lab
+    tests:
+      - TestPlatform_Arm64PackageMigratesUnderEmulation
+      - TestPlatform_MacOSBinariesBuild
+
   - name: upgrades
     covers: [internal/phases/upgrade, internal/phases/planner, internal/kafka/release, internal/kafka/configdef, internal/kafka/kafkaadmin, internal/engine/execute]
     package: test/lab
@@ -384,6 +399,7 @@ suites:
     package: test/install
     tests:
       - TestPackages
+      - TestRevision_IncreasesWithEachCommit
       - TestInstall_IsSelfContained
 
   - name: simulation
@@ -406,7 +422,7 @@ suites:
     run: '"$GO" test -vet=off -count=1 -timeout 80m ./test/wide'
 
   - name: race
-    covers: [cmd/..., internal/..., web/..., test/architecture, test/browser, test/docgen, test/headlines, test/manual, test/monitoring/..., test/nightly]
+    covers: [cmd/..., internal/..., web/..., test/architecture, test/browser, test/compat, test/docgen, test/headlines, test/manual, test/monitoring/..., test/nightly]
     prepare: sh test/nightly/tools.sh "gcc:gcc libc6-dev"
     run: GOGC=400 MIGRATOR_NIGHTLY= CGO_ENABLED=1 "$GO" test -vet=off -count=1 -short -race -timeout 80m $("$GO" list ./... | grep -v /test/lab)
 
@@ -426,6 +442,6 @@ suites:
     run: sh test/nightly/fuzz.sh
 
   - name: examples
-    covers: [docs/ci, test/ci]
+    covers: [.github/workflows, docs/ci, test/ci]
     prepare: sh test/nightly/tools.sh pip3:python3-pip
     run: sh test/ci/lint.sh

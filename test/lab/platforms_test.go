@@ -1,0 +1,52 @@
+package lab_test
+
+import (
+	"debug/macho"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"migrator/internal/rehearse/lab"
+)
+
+func runTool(t *testing.T, argv ...string) {
+	t.Helper()
+	if out, err := exec.CommandContext(t.Context(), argv[0], argv[1:]...).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %v\n%s", argv, err, out)
+	}
+}
+
+// Only the service is emulated. Kafka and the client commands are native.
+func TestPlatform_Arm64PackageMigratesUnderEmulation(t *testing.T) {
+	nightly(t)
+	out := t.TempDir()
+	runTool(t, "make", "-C", "../..", "package", "OUT="+out, "ARCHS=arm64")
+	runTool(t, "sh", "-c", `dpkg-deb --extract "$0"/package/*_arm64.deb "$0"/root`, out)
+	emulated := filepath.Join(out, "emulated")
+	if err := os.WriteFile(emulated, []byte("#!/bin/sh\n"+`exec qemu-aarch64 "${0%/*}/root/usr/bin/migrator" "$@"`), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	c := startCluster(t, lab.Options{})
+	op := servedBy(t, emulated, c, "payments", c.MigrationsYAML(lab.YAMLOptions{Name: "payments", Soak: "5s", PollInterval: "1s", GoodPolls: 2, StepTimeout: "3m", CanaryInterval: "500ms"}))
+	op.drive(20*time.Minute, finished)
+	if canary := op.status().Canary; canary == nil || canary.Acked == 0 || canary.Lost > 0 {
+		t.Errorf("canary: %+v, want records and none lost", canary)
+	}
+}
+
+func TestPlatform_MacOSBinariesBuild(t *testing.T) {
+	nightly(t)
+	out := t.TempDir()
+	runTool(t, "make", "-C", "../..", "macos", "OUT="+out, "ARCHS=amd64 arm64")
+	for arch, cpu := range map[string]macho.Cpu{"amd64": macho.CpuAmd64, "arm64": macho.CpuArm64} {
+		binary, err := macho.Open(filepath.Join(out, "darwin-"+arch, "migrator"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := binary.Close(); err != nil || binary.Cpu != cpu {
+			t.Errorf("%s is for %s: %v", arch, binary.Cpu, err)
+		}
+	}
+}
