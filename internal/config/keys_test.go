@@ -196,7 +196,7 @@ func parseWithKey(t *testing.T, path, value string) (File, string, error) {
 	case "notify":
 		receiver := `{name: n, kind: mail, server: "m.example:25", from: a@m.example, to: [b@m.example]}`
 		for _, kind := range []string{PagerDuty, Slack, Webhook} {
-			if slices.Contains(receiverKeys(kind), path[strings.LastIndex(path, ".")+1:]) {
+			if slices.Contains((Receiver{Kind: kind}).kind().keys, path[strings.LastIndex(path, ".")+1:]) {
 				receiver = "{name: n, kind: " + kind + "}"
 			}
 		}

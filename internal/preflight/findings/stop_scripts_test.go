@@ -30,7 +30,10 @@ func TestStopCommand_StopsNeighbors(t *testing.T) {
 	separateHosts.Migration.Nodes[3].Host = "c1"
 	uninspected := with(Sweep{}, nil, nil)
 	delete(uninspected.Machines, 3001)
+	direct := with(Sweep{}, user("kafka"), user("kraft"))
+	direct.Machines[1].Sweep.InUnit = false
 	judgeAll(t, []seen{
+		{"script runs outside the unit, as another user", direct, "MIG395", Found, "controller 3001"},
 		{"neighbor is restarted", with(Sweep{}, nil, nil), "MIG395", Found, "controller 3001 (Restart=on-failure restarts it)"},
 		{"restarted neighbor is not reported as staying down", with(Sweep{}, nil, nil), "MIG394", Clear, ""},
 		{"neighbor stays down", with(Sweep{}, nil, restart("on-abnormal")), "MIG394", Found, "controller 3001 (Restart=on-abnormal does not restart it)"},
