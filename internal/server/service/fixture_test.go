@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/datadir/mirror"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
@@ -29,6 +30,8 @@ var pausedFixtures = []struct {
 	options           simcluster.Options
 }{
 	{"6685811", "migration", "hybrid", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second}},
+	{"ad08a1c9", "migration", "hybrid", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second}},
+	{"ad08a1c9", "mirror", "hybrid", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second}},
 	{"4da5cd6d", "incidents", "hybrid", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second}},
 	{"6685811", "upgrade", "upgrade", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second, From: "3.7.2", To: "4.1.1", Route: config.Express}},
 }
@@ -94,9 +97,44 @@ func unpackFixture(t *testing.T, commit, name string) string {
 	return dir
 }
 
+// restoreIfMirror returns a data directory, after a takeover if dir is a mirror.
+func restoreIfMirror(t *testing.T, dir string) string {
+	t.Helper()
+	if !mirror.Is(dir) {
+		return dir
+	}
+	data := t.TempDir()
+	if _, err := TakeOver(t.Context(), dir, data, nil); err != nil {
+		t.Fatal(err)
+	}
+	return data
+}
+
+// In the fixture "scheduled", load was approved for 70 minutes after the start of virtual time.
+func TestReleasedDataDirectory_StartsItsScheduledPlan(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		due := time.Now().Add(70 * time.Minute)
+		sim := simcluster.New(simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second})
+		serveUntil(t, sim, t.TempDir(), func(_ *orchestrate.Machine, st status.Status) bool {
+			return st.RunStatus == status.NeedsApproval && st.Plan.Name == "load"
+		})
+		sim.ForgetJournal()
+		time.Sleep(time.Until(due) - time.Minute) // virtual
+		next := serveUntil(t, sim, unpackFixture(t, "ad08a1c9", "scheduled"), func(_ *orchestrate.Machine, st status.Status) bool {
+			if st.Step != nil && time.Now().Before(due) {
+				t.Fatalf("the plan started early: %s", st.Headline)
+			}
+			return st.RunStatus == status.NeedsApproval
+		})
+		if next.Plan.Name != "hybrid" {
+			t.Errorf("%s needs approval; canceled: %+v", next.Plan.Name, next.Canceled)
+		}
+	})
+}
+
 func TestReleasedDataDirectory_ContinuesToTheEnd(t *testing.T) {
 	for _, f := range pausedFixtures {
-		t.Run(f.dir, func(t *testing.T) {
+		t.Run(f.commit+"/"+f.dir, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				// A scratch directory takes the cluster to where the old release left it.
@@ -106,7 +144,7 @@ func TestReleasedDataDirectory_ContinuesToTheEnd(t *testing.T) {
 				time.Sleep(time.Hour) // virtual: past the fixture's last entry
 
 				first := true
-				serveUntil(t, sim, unpackFixture(t, f.commit, f.dir), func(m *orchestrate.Machine, st status.Status) bool {
+				serveUntil(t, sim, restoreIfMirror(t, unpackFixture(t, f.commit, f.dir)), func(m *orchestrate.Machine, st status.Status) bool {
 					if first {
 						if first = false; st.Plan == nil || st.Plan.Name != f.plan || !st.Plan.Running {
 							t.Fatalf("the plan %s is not running: %s", f.plan, st.Headline)
