@@ -32,10 +32,10 @@ go: # said before Go's own words, which name no remedy
 rehearse: jars build ## migrate a real cluster on this host, from ZooKeeper to finalize
 	@$(OUT)/migrator rehearse $(ARGS)
 
-lint: ## gofmt, go vet, and staticcheck
+lint: ## gofmt, go vet, staticcheck and errcheck
 	@test -z "$$(gofmt -l cmd internal test web)" || { echo "gofmt is needed on:"; gofmt -l cmd internal test web; exit 1; }
 	$(GO) vet ./...
-	GO="$(GO)" sh test/staticcheck.sh
+	GO="$(GO)" sh test/lint.sh
 
 check: lint ## lint and the short tests, without Kafka; only what changed runs again
 	$(GO) test -short -vet=off -p 8 $$($(GO) list ./... | grep -v /test/lab)

@@ -27,7 +27,7 @@ func newQuorumJournalCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			defer j.Close()
+			defer func() { _ = j.Close() }()
 			if asJSON {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"runs": j.Runs})
 			}

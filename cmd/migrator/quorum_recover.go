@@ -166,7 +166,7 @@ func (r *repair) run() error {
 	if err != nil {
 		return err
 	}
-	defer j.Close()
+	defer func() { _ = j.Close() }()
 	_ = secrets.Fill(r.cmd.Context(), r.target.cluster) // a missing secret is reported when a file needs it
 	last := j.Last()
 	switch {

@@ -50,7 +50,7 @@ quorum that was wiped.
 					return fmt.Errorf("--listen: %w", err)
 				}
 				server := &http.Server{Handler: httpapi.QuorumMetrics(cmp.Or(w.target.cluster.Name, "quorum"), w.latest), ReadHeaderTimeout: 10 * time.Second}
-				defer server.Close()
+				defer func() { _ = server.Close() }()
 				go func() { _ = server.Serve(socket) }() // returns on Close
 			}
 			for ctx.Err() == nil {

@@ -65,7 +65,7 @@ func listJavaProcesses() ([]javaProcess, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer proc.Close()
+	defer func() { _ = proc.Close() }()
 	names, err := proc.Readdirnames(-1)
 	if err != nil {
 		return nil, err

@@ -104,7 +104,7 @@ func (w *watcher) query(ctx context.Context, format string, args ...any) reply {
 	if r.err != nil {
 		w.shell, w.from = nil, nil
 		w.increaseBackoff()
-		go shell.Close() // takes seconds on a hung connection
+		go func() { _ = shell.Close() }() // takes seconds on a hung connection
 		return r
 	}
 	w.backoff = 0

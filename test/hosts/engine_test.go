@@ -76,7 +76,7 @@ func (e *engine) startDaemon() {
 	if err != nil {
 		e.t.Fatal(err)
 	}
-	defer log.Close()
+	defer func() { _ = log.Close() }()
 	e.daemon = exec.Command("dockerd", "--iptables=false", "--ip-masq=false", "--bip="+gateway+"/24", "--dns="+gateway, "--data-root", filepath.Join(e.cache, "engine"), "--exec-root", filepath.Join(e.run, "exec"), "-p", filepath.Join(e.run, "pid"), "-H", e.socket)
 	e.daemon.Stdout, e.daemon.Stderr = log, log
 	e.daemon.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}

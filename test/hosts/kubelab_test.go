@@ -108,7 +108,7 @@ func fileDigest(t testing.TB, path string) string {
 	t.Helper()
 	f, err := os.Open(path)
 	must(t, err)
-	defer f.Close()
+	defer func() { _ = f.Close() }()
 	sum := sha256.New()
 	_, err = io.Copy(sum, f)
 	must(t, err)

@@ -115,7 +115,7 @@ func (op *operator) events(after uint64) []record.Event {
 func (op *operator) awaitExit(limit time.Duration) int {
 	op.t.Helper()
 	op.until("the service exits", limit, func() bool { return len(op.ended) > 0 })
-	<-op.ended
+	op.t.Log("the service has exited:", <-op.ended)
 	code := op.serve.ProcessState.ExitCode()
 	op.serve = nil
 	return code

@@ -338,7 +338,7 @@ func (k *kraft) recoverInteractively(answer func(sentence string) string) (exit 
 	cmd := exec.CommandContext(k.ctx, migratorBinary(), k.args("recover")...)
 	terminal, err := pty.Start(cmd)
 	k.must(err)
-	defer terminal.Close()
+	defer func() { _ = terminal.Close() }()
 	prompt := regexp.MustCompile(`  (.*)\r\n> $`)
 	for buffer, n := make([]byte, 4096), 0; err == nil; {
 		n, err = terminal.Read(buffer)

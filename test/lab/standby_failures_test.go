@@ -112,7 +112,8 @@ func (f *failover) awaitStop() {
 // supervise starts the service again when it has exited, as systemd does.
 func (f *failover) supervise(*operator) {
 	select {
-	case <-f.ended:
+	case err := <-f.ended:
+		f.t.Log("restarting the service after:", err)
 		f.launch()
 	default:
 	}

@@ -204,7 +204,7 @@ func (s *session) runInTerminal(command, reply string) (string, error) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	defer terminal.Close()
+	defer func() { _ = terminal.Close() }()
 	var output []byte
 	for chunk, replied := make([]byte, 4096), false; ; {
 		n, err := terminal.Read(chunk)

@@ -36,7 +36,7 @@ func currentUsage(t testing.TB) usage {
 	runtime.ReadMemStats(&m)
 	out := usage{at: time.Now(), cpu: time.Duration(u.Utime.Nano() + u.Stime.Nano()), allocated: m.TotalAlloc}
 	if data, err := os.ReadFile("/proc/self/io"); err == nil {
-		fmt.Fscanf(bytes.NewReader(data), "rchar: %d", &out.read)
+		_, _ = fmt.Fscanf(bytes.NewReader(data), "rchar: %d", &out.read)
 	}
 	return out
 }
@@ -50,7 +50,7 @@ func peakRSS(t testing.TB) float64 {
 	}
 	_, rest, _ := bytes.Cut(data, []byte("VmHWM:"))
 	var kib float64
-	fmt.Fscan(bytes.NewReader(rest), &kib)
+	_, _ = fmt.Fscan(bytes.NewReader(rest), &kib)
 	return kib / 1024
 }
 

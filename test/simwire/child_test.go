@@ -90,7 +90,7 @@ func startChild(t testing.TB, s size) config.Migration {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		in.Close()
+		_ = in.Close()
 		if err := cmd.Wait(); err != nil {
 			t.Error(err)
 		}

@@ -47,9 +47,9 @@ func TestApproval_OperatorCannotApproveFinalizeOrRevert(t *testing.T) {
 			c.Actor, c.Role, c.Confirm = "otto", role, s.Name
 			return r.m.Do(t.Context(), c)
 		}
-		requireRefusal(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Advance, Digest: s.Plan.Digest}), "role")
+		_ = requireRefusal(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Advance, Digest: s.Plan.Digest}), "role")
 		revert := requireRefusal(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load}), "no-digest")
-		requireRefusal(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load, Digest: revert.Plan.Digest}), "role")
+		_ = requireRefusal(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load, Digest: revert.Plan.Digest}), "role")
 		if now := r.m.Status(); now.RunStatus != status.NeedsApproval {
 			t.Fatalf("a rejected command started a plan: %s", now.Headline)
 		}
@@ -76,7 +76,7 @@ func TestApproval_FinalizeRequiresTwoUsers(t *testing.T) {
 		defer r.end()
 		approve := orchestrate.Command{Verb: orchestrate.Advance, Digest: last.Plan.Digest}
 		anonymousErr := r.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Advance, Actor: "MIGRATOR_TOKEN", Digest: last.Plan.Digest, Confirm: last.Name})
-		requireRefusal(t, anonymousErr, "role")
+		_ = requireRefusal(t, anonymousErr, "role")
 		for _, ann := range []string{"ann", "ann", "Ann"} { // the same user counts once
 			if err := doAsApprover(t, r, ann, approve); err != nil {
 				t.Fatal(err)
@@ -143,7 +143,7 @@ func TestApproval_ExpiresWhenDigestChanges(t *testing.T) {
 		if !ok || now.Plan.Digest == last.Plan.Digest || now.Approvals == nil || len(now.Approvals.Given) > 0 {
 			t.Fatalf("offered again %t, approvals %+v", ok, now.Approvals)
 		}
-		requireRefusal(t, doAsApprover(t, r, "bob", approve), "stale-digest")
+		_ = requireRefusal(t, doAsApprover(t, r, "bob", approve), "stale-digest")
 		approve.Digest = now.Plan.Digest
 		if err := doAsApprover(t, r, "bob", approve); err != nil {
 			t.Fatal(err)

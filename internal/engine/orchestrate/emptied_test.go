@@ -49,7 +49,7 @@ func TestEmptied_ARetryWaitsUntilTheDataIsBack(t *testing.T) {
 		h.reach(func(s status.Status) bool { return s.Blocked != nil })
 		remount := h.c.WipeDisk(1)
 		starts := h.c.Starts()[1]
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry}) // before the next poll
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Retry}) // before the next poll
 		h.leavesBroker1Down(starts)
 
 		h.life.Kill()
@@ -57,12 +57,12 @@ func TestEmptied_ARetryWaitsUntilTheDataIsBack(t *testing.T) {
 		h.run = begin(h.t, h.c, h.store, afterEntry, nil)
 		h.leavesBroker1Down(starts)
 
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Pause})
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Pause})
 		remount()
 		if time.Sleep(time.Minute); h.c.Starts()[1] != starts {
 			h.t.Fatal("the broker was started during the pause")
 		}
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Resume})
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Resume})
 		h.c.Lag(2, false)
 		h.c.Lag(3, false)
 		h.reach(isOffered("hybrid"))

@@ -27,6 +27,6 @@ func TestAbandon_BringsTheStoppedBrokerBackAndStopsThere(t *testing.T) {
 				t.Errorf("node %d was started %d times and serves: %t; want %d starts", id, starts, tr.c.Serves(id), want)
 			}
 		}
-		requireRefusal(t, tr.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Resume}), "broken")
+		_ = requireRefusal(t, tr.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Resume}), "broken")
 	})
 }

@@ -114,19 +114,19 @@ func TestHealing_ALastingRequestFailureBlocksOnceAndBacksOff(t *testing.T) {
 		if tries := h.entries(record.KindIntent) - before; tries > 10 {
 			h.t.Errorf("%d tries in 30 minutes", tries)
 		}
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry}) // as a script would, too late
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Retry}) // as a script would, too late
 	})
 }
 
 func TestHealing_APauseHoldsTheRepeats(t *testing.T) {
 	injectBefore(t, "elect", func(c *simcluster.Cluster) { c.TimeOutRequests(3 * time.Minute) }, func(h healing) {
 		h.reach(hasRunStatus(status.Blocked))
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Pause})
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Pause})
 		before := h.entries(record.KindIntent)
 		if time.Sleep(10 * time.Minute); h.entries(record.KindIntent) != before {
 			h.t.Error("a request was sent during the pause")
 		}
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Resume})
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Resume})
 		h.completesLoad(1)
 	})
 }
@@ -201,7 +201,7 @@ func TestHealing_AFileThatChangedMeanwhileIsNotStarted(t *testing.T) {
 			h.t.Errorf("the story does not name the change: %+v", s.Story)
 		}
 		h.c.Heal()
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry})
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Retry})
 		h.reach(isOffered("hybrid"))
 	})
 }
@@ -214,7 +214,7 @@ func TestHealing_FinalizeWaitsForTheOperator(t *testing.T) {
 		if s := h.m.Status(); s.Blocked == nil || s.Story.Act.Verb != "retry" {
 			h.t.Fatalf("finalize does not wait for a retry: %+v", s.Story)
 		}
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry})
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Retry})
 		h.reach(hasRunStatus(status.Finished))
 	})
 }
@@ -222,12 +222,12 @@ func TestHealing_FinalizeWaitsForTheOperator(t *testing.T) {
 func TestHealing_APauseHoldsTheStartOnAReturningHost(t *testing.T) {
 	injectBefore(t, "start-1", loseHost, func(h healing) {
 		h.reach(hasRunStatus(status.Blocked))
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Pause})
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Pause})
 		starts := h.c.Starts()[1]
 		if time.Sleep(15 * time.Minute); h.c.Starts()[1] != starts {
 			h.t.Error("the broker was started")
 		}
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Resume})
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Resume})
 		h.completesLoad(1)
 	})
 }
@@ -260,7 +260,14 @@ func TestRetry_StartsABrokerWhoseWriteAndStartBothFailed(t *testing.T) {
 	injectBefore(t, "write-1", loseHost, func(h healing) {
 		h.reach(hasRunStatus(status.Blocked))
 		h.c.Heal()
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry})
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Retry})
 		h.completesLoad(1)
 	})
+}
+
+func (r *run) mustDo(t *testing.T, c orchestrate.Command) {
+	t.Helper()
+	if refusal := r.do(t, c); refusal != nil {
+		t.Fatalf("%s was rejected: %v", c.Verb, refusal)
+	}
 }

@@ -108,7 +108,7 @@ func TestWindow_AnApprovalSurvivesARestartAndStartsWhenItOpens(t *testing.T) {
 func TestWindow_APlanThatFitsIntoNoneIsRefused(t *testing.T) {
 	withWindows(t, simcluster.Options{Brokers: 12}, daily(false, 0, 1), func(s *scheduling) {
 		s.must(s.approve(time.Time{}))
-		requireRefusal(s.t, s.approve(time.Time{}), "window")
+		_ = requireRefusal(s.t, s.approve(time.Time{}), "window")
 	})
 }
 
@@ -178,7 +178,7 @@ func TestWindow_ADrillWaitsAndCanBeWithdrawn(t *testing.T) {
 
 func TestAt_StartsAtThatTime(t *testing.T) {
 	withWindows(t, simcluster.Options{}, nil, func(s *scheduling) {
-		requireRefusal(s.t, s.approve(minute(-5)), "usage")
+		_ = requireRefusal(s.t, s.approve(minute(-5)), "usage")
 		s.must(s.approve(minute(5)))
 		if hold := s.m.Status().Hold; hold == nil || hold.Reason != schedule.Time {
 			s.t.Fatalf("hold: %+v", hold)
@@ -219,11 +219,11 @@ func TestAt_KeepsBothApprovers(t *testing.T) {
 		now := orchestrate.Command{Verb: orchestrate.Advance, Digest: last.Plan.Digest}
 		later := now
 		later.At = time.Now().Add(time.Minute)
-		requireRefusal(t, doAsApprover(t, r, "ann", later), "usage")
+		_ = requireRefusal(t, doAsApprover(t, r, "ann", later), "usage")
 		if doAsApprover(t, r, "ann", now) != nil || doAsApprover(t, r, "bob", later) != nil {
 			t.Fatal("an approval was refused")
 		}
-		requireRefusal(t, doAsApprover(t, r, "bob", now), "scheduled")
+		_ = requireRefusal(t, doAsApprover(t, r, "bob", now), "scheduled")
 		if ok, last := r.until(status.Finished, time.Hour); !ok {
 			t.Fatal(last.Detail)
 		}

@@ -119,7 +119,7 @@ func TestMember_TheLastInSyncReplicaIsNotStartedEmpty(t *testing.T) {
 		if err := h.m.Do(h.t.Context(), orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.NotInISR, Reason: "hurry"}); err == nil {
 			t.Error("the gate was overridden")
 		}
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Abandon})
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Abandon})
 		h.reach(soaks)
 	})
 }
@@ -142,7 +142,7 @@ func TestMember_APauseHoldsItsPlanAndARevertReplacesBothPlans(t *testing.T) {
 	withFourBrokers(t, func(h *healing) {
 		h.c.Evacuate(4)
 		h.node("remove", 4)
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Pause})
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Pause})
 		if time.Sleep(time.Minute); h.m.Status().RunStatus != status.Paused || h.m.Status().Plan.Name != plan.NodeRemove {
 			h.t.Fatalf("not paused: %s", h.m.Status().Detail)
 		}

@@ -23,10 +23,10 @@ func TestPause_FactsThatAreNotPolledAreNoProblem(t *testing.T) {
 				t.Error(banner(s))
 			}
 		}
-		h.do(t, orchestrate.Command{Verb: orchestrate.Pause})
+		h.mustDo(t, orchestrate.Command{Verb: orchestrate.Pause})
 		time.Sleep(3 * time.Minute)
 		check()
-		h.do(t, orchestrate.Command{Verb: orchestrate.Resume})
+		h.mustDo(t, orchestrate.Command{Verb: orchestrate.Resume})
 		check()
 	})
 }

@@ -37,7 +37,7 @@ func TestPendingRevert_ReplacesTheForwardPlan(t *testing.T) {
 			t.Errorf("the second approver is told %q and %q, want %q", s.Story.Act.CLI, s.Next, want)
 		}
 		for _, forward := range []orchestrate.Command{{Verb: orchestrate.Advance, Digest: offered.Plan.Digest}, {Verb: orchestrate.Drill, Kind: "clean"}} {
-			requireRefusal(t, doAsApprover(t, r, "bob", forward), "revert-pending")
+			_ = requireRefusal(t, doAsApprover(t, r, "bob", forward), "revert-pending")
 		}
 		if err := doAsApprover(t, r, "bob", revert); err != nil || r.m.Status().RunStatus != status.Reverting {
 			t.Errorf("after the second approval: %v, %s", err, r.m.Status().Detail)
@@ -61,11 +61,11 @@ func TestPendingRevert_HoldsARollUntilItIsWithdrawn(t *testing.T) {
 			t.Fatalf("the migration went on: %s", s.Detail)
 		}
 		withdraw := orchestrate.Command{Verb: orchestrate.Withdraw}
-		requireRefusal(t, tr.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Withdraw, Actor: "otto", Role: config.Operator}), "role")
+		_ = requireRefusal(t, tr.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Withdraw, Actor: "otto", Role: config.Operator}), "role")
 		if err := doAsApprover(t, tr.run, "bob", withdraw); err != nil {
 			t.Fatal(err)
 		}
-		requireRefusal(t, doAsApprover(t, tr.run, "bob", withdraw), "nothing-pending")
+		_ = requireRefusal(t, doAsApprover(t, tr.run, "bob", withdraw), "nothing-pending")
 		if ok, s := tr.await(time.Hour, isOffered("finalize")); !ok {
 			t.Errorf("the migration did not continue: %s", s.Detail)
 		}
@@ -81,7 +81,7 @@ func TestPendingRevert_PausesTheMigrationWhenItLapses(t *testing.T) {
 		revert := requestRevert(t, tr.run, cluster.Load)
 		tr.end()
 		tr.start(func(m *config.Migration) { withTwoApprovals(m); m.Gates.StepTimeout *= 2 }) // the digest covers it
-		requireRefusal(t, doAsApprover(t, tr.run, "bob", revert), "stale-digest")
+		_ = requireRefusal(t, doAsApprover(t, tr.run, "bob", revert), "stale-digest")
 		if s := tr.m.Status(); s.RunStatus != status.Paused || s.Approvals.Pending() {
 			t.Errorf("%s, approvals %+v", s.RunStatus, s.Approvals)
 		}

@@ -29,7 +29,7 @@ func TestPause_IsNotLiftedByADrill(t *testing.T) {
 	withWindows(t, simcluster.Options{Seed: 1}, nil, func(s *scheduling) {
 		s.scheduleFinalize()
 		s.do(orchestrate.Pause)
-		requireRefusal(s.t, s.m.Do(s.t.Context(), orchestrate.Command{Verb: orchestrate.Drill, Kind: "clean"}), "not-now")
+		_ = requireRefusal(s.t, s.m.Do(s.t.Context(), orchestrate.Command{Verb: orchestrate.Drill, Kind: "clean"}), "not-now")
 		if s.finalized() || s.m.Status().RunStatus != status.Paused {
 			s.t.Error(s.m.Status().Detail)
 		}

@@ -69,7 +69,7 @@ func TestSync_OutlastsItsEstimateAndTheStepTimeoutWithoutAnAlarm(t *testing.T) {
 func TestSync_ANewServiceAndARevertStopNoBrokerBeforeItEnds(t *testing.T) {
 	withManyUsers(t, func(h *healing) {
 		h.reach(func(s status.Status) bool { return len(s.BrokersIn(cluster.KRaft)) == 1 && s.Step != nil })
-		h.do(h.t, orchestrate.Command{Verb: orchestrate.Pause})
+		h.mustDo(h.t, orchestrate.Command{Verb: orchestrate.Pause})
 		time.Sleep(time.Minute)
 		h.failOver()
 		h.life.Kill()

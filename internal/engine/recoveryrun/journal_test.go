@@ -34,7 +34,7 @@ func resumeFixture(t *testing.T, fixture string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer j.Close()
+	defer func() { _ = j.Close() }()
 	if run := j.Last(); !run.Open() || !strings.Contains(run.Failure, "node 2") || run.Plan.Position.End != 120 {
 		t.Fatalf("unexpected last run: %+v", run)
 	}

@@ -18,7 +18,7 @@ func TestStoredJournal_KeepsASuspendedPlanOpen(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer packed.Close()
+	defer func() { _ = packed.Close() }()
 	var entries []journal.Entry
 	plain, err := gzip.NewReader(packed)
 	if err == nil {

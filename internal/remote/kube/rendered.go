@@ -76,7 +76,7 @@ func (n *Node) render(ctx context.Context, m metadata, u Upgrade) ([]byte, error
 	if err != nil {
 		return nil, err
 	}
-	defer os.RemoveAll(dir)
+	defer func() { _ = os.RemoveAll(dir) }()
 	var present []byte
 	// Argo CD renders charts without a release, so its values must be among the files. It also
 	// renders them without the cluster, so a chart does not find the passwords that it has generated.

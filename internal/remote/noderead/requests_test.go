@@ -50,7 +50,7 @@ func TestRequestLog_FollowsALogCommandAndReportsItsEnd(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer log.Close()
+	defer func() { _ = log.Close() }()
 	var all []Request
 	for err == nil && t.Context().Err() == nil {
 		var got []Request
