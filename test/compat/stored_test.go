@@ -4,11 +4,15 @@ import (
 	"archive/zip"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
 
+	"migrator/internal/base/lists"
+	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse"
 	"migrator/internal/zkread/znodebackup"
 )
@@ -34,12 +38,43 @@ func forEachRelease(t *testing.T, test func(t *testing.T, dir string)) {
 	}
 }
 
-func TestStoredEvidence_RegistersAsARehearsal(t *testing.T) {
+func TestStoredEvidence_KeepsEveryValue(t *testing.T) {
 	forEachRelease(t, func(t *testing.T, dir string) {
-		if r, err := rehearse.Registration(filepath.Join(dir, "evidence")); err != nil || r.Name != "payments" || r.Ended.IsZero() {
-			t.Errorf("%+v: %v", r, err)
+		pack, err := evidence.Read(filepath.Join(dir, "evidence"))
+		if err != nil || len(pack.Plans) != len(cluster.Phases()) {
+			t.Fatalf("%d plans: %v", len(pack.Plans), err)
+		}
+		original, readErr := os.ReadFile(filepath.Join(dir, "evidence", "evidence.json"))
+		encoded, encodeErr := json.Marshal(pack)
+		var stored, read any
+		if err := errors.Join(readErr, encodeErr, json.Unmarshal(original, &stored), json.Unmarshal(encoded, &read)); err != nil {
+			t.Fatal(err)
+		}
+		if lost := lists.Without(leaves("", stored), leaves("", read)); len(lost) > 0 {
+			t.Errorf("lost: %q", lost)
+		}
+		pack.Rehearsal = true // the simulated cluster did not set it
+		if broken := rehearse.Broken(rehearse.Whole(pack)); len(broken) > 0 {
+			t.Errorf("it would not count as a rehearsal: %+v", broken)
 		}
 	})
+}
+
+// leaves lists each scalar of a JSON document as PATH=VALUE.
+func leaves(path string, value any) (out []string) {
+	switch value := value.(type) {
+	case map[string]any:
+		for key, inner := range value {
+			out = append(out, leaves(path+"."+key, inner)...)
+		}
+	case []any:
+		for i, inner := range value {
+			out = append(out, leaves(fmt.Sprint(path, ".", i), inner)...)
+		}
+	default:
+		out = append(out, fmt.Sprint(path, "=", value))
+	}
+	return out
 }
 
 func TestStoredBackup_CanRestoreItsTopic(t *testing.T) {

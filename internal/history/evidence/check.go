@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"migrator/internal/phases/record"
 )
 
 // Checksum is the SHA-256 of a pack's SHA256SUMS, and so of the whole pack.
@@ -54,7 +56,19 @@ func Read(dir string) (Pack, error) {
 	if err := json.Unmarshal(data, &p); err != nil {
 		return p, fmt.Errorf("read %s of the evidence pack %s: %w", packFile, dir, err)
 	}
+	p.restoreRecordCounts()
 	return p, nil
+}
+
+// restoreRecordCounts upgrades a pack of the first release, which has the canary's counts only as text.
+func (p Pack) restoreRecordCounts() {
+	for _, step := range p.Steps {
+		for _, action := range step.Actions {
+			for i, try := range action.Tries {
+				action.Tries[i].Records = record.Outcome{OK: try.OK != nil && *try.OK, Detail: try.Detail, Records: try.Records}.ReadBack()
+			}
+		}
+	}
 }
 
 // compare wants of every file that the checksums list just that content.
