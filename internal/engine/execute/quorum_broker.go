@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 
@@ -34,22 +35,18 @@ func (q *Quorum) restartWithFile(ctx context.Context, m member, step recovery.St
 		return err
 	}
 	defer brokers.Close()
-	if !written {
-		// A voter that an earlier attempt has stopped may be the reason why there is no leader.
-		if m.Role == cluster.Broker {
-			if err := q.awaitLeader(ctx); err != nil {
-				return err
-			}
-		}
-		if err := q.stop(ctx, m, q.restartChecks(brokers, m)); err != nil {
+	// A voter that an earlier attempt has stopped may be the reason why there is no leader.
+	if !written && m.Role == cluster.Broker {
+		if err := q.awaitLeader(ctx); err != nil {
 			return err
 		}
-		err = q.replaceFile(ctx, m, step)
 	}
-	// Also after a failure or a timeout: running with the old list is better than staying down.
-	starting, cancel := context.WithTimeout(context.WithoutCancel(ctx), q.Cluster.Gates.StepTimeout)
-	defer cancel()
-	if err := errors.Join(err, q.start(starting, m)); err != nil {
+	if written {
+		err = q.start(ctx, m)
+	} else {
+		err = q.whileStopped(ctx, m, q.restartChecks(brokers, m), func() error { return q.replaceFile(ctx, m, step) })
+	}
+	if err != nil {
 		return err
 	}
 	return q.retryUntil(ctx, func() error {
@@ -62,6 +59,27 @@ func (q *Quorum) restartWithFile(ctx context.Context, m member, step recovery.St
 		}
 		return recovery.CheckInSync(m.ID, metadata.Partitions)
 	})
+}
+
+// whileStopped stops a node, changes it and starts it. The start also follows a failure, a timeout
+// or an interrupt, because running with the old config is better than staying down.
+func (q *Quorum) whileStopped(ctx context.Context, m member, checks stopChecks, change func() error) error {
+	err := q.stop(ctx, m, checks)
+	stopping := errors.Is(err, errStopInterrupted)
+	if err == nil {
+		err = change()
+	} else if !stopping {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), q.Cluster.Gates.StepTimeout)
+	defer cancel()
+	if stopping {
+		q.Waits(m.Name() + " is stopping, and will be started again before this command exits")
+		if await(ctx, m.Node, m.disk, false, math.MaxInt64) != nil {
+			return fmt.Errorf("%w; start %s if it exits", err, m.Name())
+		}
+	}
+	return errors.Join(err, q.start(ctx, m))
 }
 
 // awaitLeader waits for a leader, without which a broker neither stops cleanly nor starts.

@@ -30,17 +30,37 @@ func TestReplaceFile_KeepsQuorumStateConsistentWithTheFile(t *testing.T) {
 	}
 }
 
-func TestRestartWithFile_StartsTheBrokerAfterTheStepHasEnded(t *testing.T) {
-	q := runningCluster(t, quorum.Observation{}, recovery.Plan{})
-	address, _ := closingListener(t)
-	q.Cluster.Kafka.Bootstrap, q.Cluster.Gates.StepTimeout = []string{address}, time.Minute
-	m, err := q.member(9)
-	if err := errors.Join(err, os.Remove(nodeFile(q, 9, "alive"))); err != nil {
-		t.Fatal(err)
+// interruptedDisk ends the step as soon as the stop command has taken effect.
+type interruptedDisk struct {
+	remote.Disk
+	interrupt func()
+}
+
+func (d interruptedDisk) Run(ctx context.Context, argv []string) (remote.Result, error) {
+	result, err := d.Disk.Run(ctx, argv)
+	if argv[0] == "rm" {
+		d.interrupt()
+		return result, ctx.Err()
 	}
-	ended, cancel := context.WithCancel(t.Context())
-	cancel()
-	if err := q.restartWithFile(ended, m, recovery.Step{}, true); err == nil || !nodeHas(q, 9, "alive") {
-		t.Errorf("running: %t, error: %v", nodeHas(q, 9, "alive"), err)
+	return result, err
+}
+
+func TestWhileStopped_StartsTheBrokerAfterAnInterrupt(t *testing.T) {
+	for _, duringStop := range []bool{true, false} {
+		q := runningCluster(t, quorum.Observation{}, recovery.Plan{})
+		q.Cluster.Gates.StepTimeout = time.Minute
+		m, err := q.member(9)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		if duringStop {
+			m.disk = interruptedDisk{m.disk, cancel}
+		}
+		passing := func(bool) []check { return []check{func(context.Context) error { return nil }} }
+		err = q.whileStopped(ctx, m, passing, func() error { cancel(); return ctx.Err() })
+		if !errors.Is(err, context.Canceled) || errors.Is(err, errStopInterrupted) != duringStop || !nodeHas(q, 9, "alive") {
+			t.Errorf("during the stop: %t, running: %t, error: %v", duringStop, nodeHas(q, 9, "alive"), err)
+		}
 	}
 }

@@ -100,6 +100,8 @@ func (q *Quorum) stop(ctx context.Context, m member, checks stopChecks) error {
 		}
 		late, err := q.stopOnce(ctx, m, kind, checks(sent), limit)
 		switch {
+		case err != nil && late && ctx.Err() != nil:
+			return fmt.Errorf("%w: %w", errStopInterrupted, err)
 		case err == nil || ctx.Err() != nil:
 			return err
 		case late && canKill:
@@ -109,6 +111,9 @@ func (q *Quorum) stop(ctx context.Context, m member, checks stopChecks) error {
 		}
 	}
 }
+
+// errStopInterrupted means that a stop command may have been sent, so the node may still exit.
+var errStopInterrupted = errors.New("the step ended while the node was stopping")
 
 // errStopLost means that a controller's stop or kill command was cut off and had no effect.
 var errStopLost = errors.New("the connection was lost during the stop command")
