@@ -11,8 +11,8 @@ import (
 func TestParse_MergesAnchorsIntoSettings(t *testing.T) {
 	m := mustParse(t, editMinimal(t,
 		"migrations:\n", "x-a: &a {num.io.threads: 4, num.partitions: 2}\nx-b: &b {<<: *a, log.retention.hours: 9}\nmigrations:\n",
-		"- {id: 1,", "- {id: 1, settings: {<<: *b, num.partitions: 6},"))
-	broker, _ := m.Node(1)
+		"    broker_defaults:\n", "    broker_defaults:\n      settings: {<<: *b, num.partitions: 6}\n"))
+	broker := m.Nodes[0]
 	got := map[string]string{}
 	for _, s := range broker.Settings {
 		got[s.Key] += s.Value

@@ -98,7 +98,7 @@ func headlineIn(n ast.Node) ast.Expr {
 			return n.Args[1]
 		}
 	case *ast.FuncDecl:
-		if name := n.Name.Name; name == "failedTo" || name == "restarting" || name == "short" {
+		if name := n.Name.Name; name == "failedTo" || name == "restartHeadline" || name == "short" {
 			return &ast.FuncLit{Type: n.Type, Body: n.Body}
 		}
 	}

@@ -164,8 +164,8 @@ func TestOnlyRemoteAndTheLabRunCommands(t *testing.T) {
 var writes = []string{"Create", "CreateContainer", "CreateTTL", "CreateProtectedEphemeralSequential", "Set", "SetACL", "Delete", "Multi", "MultiCtx"}
 
 func TestOnlyFewFilesWriteToZooKeeper(t *testing.T) {
-	// refused.go tries rights with writes of a version that no znode has.
-	writers := []string{"internal/zkread/refused.go", "internal/engine/execute/znode.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_topicids.go", "internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_expiry.go", "internal/engine/execute/znode_states.go", "internal/engine/execute/znode_raise.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}
+	// permissions.go tries rights with writes of a version that no znode has.
+	writers := []string{"internal/zkread/permissions.go", "internal/engine/execute/znode.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_topicids.go", "internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_expiry.go", "internal/engine/execute/znode_states.go", "internal/engine/execute/znode_raise.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}
 	for _, f := range sources(t) {
 		if _, ok := f.nameOf("github.com/go-zookeeper/zk"); !ok || slices.Contains(writers, f.at) {
 			continue

@@ -66,11 +66,11 @@ func TestPermit_HasOnePathFromTheDecisionToTheEffect(t *testing.T) {
 
 func TestPermit_GuardsEveryDisruptiveRequest(t *testing.T) {
 	guards := []string{"Disrupt", "q.disrupt", "q.disruptUntilDone"}
-	unseen := map[string]bool{"kafkaadmin.RaiseFeature": true, "kafkaadmin.RemoveVoter": true, "z.Back": true, "z.RaiseVersions": true, "z.RaiseLeaderEpochs": true, "machine.Run": true}
+	unseen := map[string]bool{"kafkaadmin.RaiseFeature": true, "kafkaadmin.RemoveVoter": true, "z.Back": true, "z.RaiseVersions": true, "z.RaiseLeaderEpochs": true, "zkHost.Run": true}
 	for _, f := range sources(t) {
 		ast.PreorderStack(f.ast, nil, func(n ast.Node, parents []ast.Node) bool {
 			name := mention(n)
-			if _, disruptive := unseen[name]; !disruptive || name == "machine.Run" && !strings.HasPrefix(f.at, executePackage) { // there it stops ZooKeeper
+			if _, disruptive := unseen[name]; !disruptive {
 				return true
 			}
 			unseen[name] = false

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 
 	"go.etcd.io/bbolt"
 )
@@ -88,7 +89,11 @@ func (s *Store) kept(tx *bbolt.Tx, migration []byte) (seq uint64, state []byte) 
 // program identifies this build by the SHA-256 digest of the running executable, even if the file
 // has since been replaced. Checkpoints are unavailable on systems without /proc/self/exe.
 func program() ([]byte, error) {
-	f, err := os.Open("/proc/self/exe")
+	path := "/proc/self/exe"
+	if runtime.GOOS == "darwin" { // it has no /proc, and runs only the demo
+		path, _ = os.Executable() // Open reports a failure
+	}
+	f, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}

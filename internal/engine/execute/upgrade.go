@@ -68,10 +68,10 @@ func (e *Executor) stopZooKeeper(ctx context.Context, t Task) (Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
 	var res remote.Result
-	node, err := remote.Open(servers[i].Access)
+	zkHost, err := remote.Open(servers[i].Access)
 	if err == nil {
 		err = persist(ctx, func() error {
-			return Disrupt(ctx, t.Permit, func() (err error) { res, err = node.Run(ctx, a.Argv); return err })
+			return Disrupt(ctx, t.Permit, func() (err error) { res, err = zkHost.Run(ctx, a.Argv); return err })
 		})
 	}
 	if err == nil && res.Exit != 0 {

@@ -77,6 +77,8 @@ func upgradeRevert(in Input, r Revert) Revert {
 		return r
 	case in.State.Onward && r.Software != "":
 		return Revert{Routes: []string{}, Safe: new(false), Why: "the upgrade can be reverted to Kafka " + r.Software + ", but the cluster stays on KRaft", Software: r.Software}
+	case in.State.Onward && c.Unknown:
+		return Revert{Routes: []string{}, Safe: new(false), Why: "the migration is finalized, and it is unknown whether the Kafka upgrade can be reverted: " + c.Refused}
 	case in.State.Onward:
 		return Revert{Routes: []string{}, Safe: new(false), Why: "the migration is finalized and past the point of no return", Software: r.Software}
 	case run != nil && run.Plan.Of != "" && c.Refused != "":
