@@ -42,7 +42,9 @@ func (s *spawner) run() {
 // spawn starts cmd in a session of its own, without a terminal to be
 // interrupted from. Not to be called after close.
 func (s *spawner) spawn(cmd *exec.Cmd) error {
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
+	if err := bindToParent(cmd); err != nil {
+		return err
+	}
 	reply := make(chan error)
 	s.requests <- spawnRequest{cmd: cmd, reply: reply}
 	return <-reply
