@@ -51,7 +51,7 @@ limit=$(command -v timeout) && set -- "$limit" 220 "$@"
   export MIGRATOR_JVM_OPTIONS="$JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS"
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
   exec "$@" 2>&1
-)`
+)` + reportExit
 
 // LoginChecker does not try a keytab again that the KDC has rejected, until the file changes,
 // because repeated failures could lock its account. The zero value is ready for use.
@@ -197,7 +197,7 @@ func interpretLogins(answer string) (out facts.LoginCheck, rejected []string) {
 		out.Faults = append(out.Faults, fmt.Sprintf("cannot use %s %s: %s", humanize.Plural(len(ids), "broker", "brokers"), humanize.Numbers(ids), reason))
 	}
 	if !ended && len(out.Faults) == 0 {
-		return facts.LoginCheck{NotRun: printed(answer)}, rejected
+		return facts.LoginCheck{NotRun: whyUnfinished(answer)}, rejected
 	}
 	return out, rejected
 }

@@ -45,7 +45,7 @@ printf %s "$class" | base64 -d 2>&1 >"$dir/Probe.class" || exit
 set -- "$java" -Xmx96m -XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Dlog4j.defaultInitOverride=true \
   -Dkafka.logs.dir=/dev/null ${jaas:+"-Djava.security.auth.login.config=$jaas"} -cp "$dir:$classpath" Probe "$2" $user
 command -v timeout >/dev/null && set -- timeout 60 "$@"
-"$@" 2>&1`
+"$@" 2>&1` + reportExit
 
 // probe is one run of Probe.java.
 type probe struct {
@@ -229,7 +229,7 @@ func (p *probe) interpret(answer string, out facts.StartCheck) facts.StartCheck 
 		}
 	}
 	if !ended {
-		out.NotRun = printed(answer)
+		out.NotRun = whyUnfinished(answer)
 	}
 	return out
 }

@@ -6,8 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+
+	"golang.org/x/sync/semaphore"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/remote"
 )
@@ -33,8 +37,33 @@ func runAs(ctx context.Context, host remote.Node, inside []string, prefixes [][]
 	return "", errNoUser
 }
 
-// printed quotes the output of a check that did not finish.
-func printed(answer string) string {
-	lines := slices.DeleteFunc(strings.Split(strings.TrimSpace(answer), "\n"), func(line string) bool { return strings.HasPrefix(line, "log4j:") })
+// reportExit ends a script with the exit code of its JVM, which prints nothing when it is killed.
+const reportExit = `
+printf '\nexit\t%s\n' $?`
+
+// whyUnfinished explains the output of a check that did not finish.
+func whyUnfinished(answer string) string {
+	output, exit, _ := strings.Cut(answer, "\nexit\t")
+	switch strings.TrimSpace(exit) {
+	case "124", "143": // from the timeout command of coreutils and of BusyBox
+		return "the check timed out (the host may be overloaded)"
+	case "137":
+		return "the check was killed (the host may be short of memory)"
+	}
+	lines := slices.DeleteFunc(strings.Split(strings.TrimSpace(output), "\n"), func(line string) bool { return strings.HasPrefix(line, "log4j:") })
 	return fmt.Sprintf("the check printed %q", sanitize.Line(configgen.RedactText(strings.Join(lines, "\n"))))
+}
+
+// hostLocks has a semaphore for each host. Preflight and the plans of all clusters share it.
+var hostLocks sync.Map
+
+// lockHost waits until no other start check runs a JVM on a node's host. Concurrent JVMs would
+// use up each other's time limit, and take memory from the nodes.
+func lockHost(ctx context.Context, n config.Node) (unlock func(), err error) {
+	entry, _ := hostLocks.LoadOrStore(n.Machine(), semaphore.NewWeighted(1))
+	lock := entry.(*semaphore.Weighted)
+	if err := lock.Acquire(ctx, 1); err != nil {
+		return nil, fmt.Errorf("wait for another start check on %s: %w", n.Machine(), err)
+	}
+	return func() { lock.Release(1) }, nil
 }

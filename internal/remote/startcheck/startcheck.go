@@ -120,5 +120,10 @@ func checkProcess(ctx context.Context, host remote.Node, r Request, process jvm,
 	} else {
 		out.Skipped = "`install` does not switch a symlink, so only its Java and its options were checked"
 	}
+	unlock, err := lockHost(ctx, r.Node)
+	if err != nil {
+		return out, err
+	}
+	defer unlock()
 	return run.run(ctx, host, out)
 }

@@ -243,7 +243,7 @@ func (t *unitTrial) run(ctx context.Context, host remote.Node) (facts.StartCheck
 }
 
 func (t *unitTrial) interpret(answer string) facts.StartCheck {
-	out := facts.StartCheck{NotRun: printed(answer)}
+	out := facts.StartCheck{NotRun: whyUnfinished(answer)}
 	unknownJava := ""
 	for line := range strings.Lines(answer) {
 		switch fields := strings.Split(strings.TrimSuffix(line, "\n"), "\t"); {
