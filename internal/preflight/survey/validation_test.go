@@ -12,6 +12,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/preflight/findings"
+	"migrator/internal/remote"
 )
 
 // fakeJava records each input file and replays the output of Kafka 3.9.2 for the same error from
@@ -108,6 +109,21 @@ func TestValidation_RunsOncePerEquivalentFile(t *testing.T) {
 	}
 	if strings.Contains(files+readIfExists(t, java+".arguments"), "hunter2") {
 		t.Error("a password was passed to the tool")
+	}
+}
+
+func TestValidation_RunsAgainAfterAKafkaUpgrade(t *testing.T) {
+	s, java := newValidationSurvey(t, nil)
+	var cache Cache
+	now := time.Unix(1000, 0)
+	broker := s.Migration.Nodes[0]
+	process, _ := s.Machines[broker.ID].Process.Get() // its class path is a wildcard
+	for _, series := range []string{"3.6", "3.6", "3.9"} {
+		k := validator{series: series, looker: looker{machine: remote.NewLocal(), node: broker}, process: process}
+		cache.validations.validate(t.Context(), k, broker, []byte("broker.id=1\n"), now)
+	}
+	if n := strings.Count(readIfExists(t, java+".files"), "--\n"); n != 2 {
+		t.Errorf("%d validations, want one per Kafka version", n)
 	}
 }
 
