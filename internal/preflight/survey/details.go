@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/slashpath"
 	"migrator/internal/configgen"
 	"migrator/internal/preflight/draft"
 )
@@ -187,7 +188,7 @@ func (l looker) describeContainer(ctx context.Context, k *jvm, program, id, home
 	k.node.Container = draft.Container{Program: program, Name: strings.TrimPrefix(info.Name, "/"), Image: info.Image,
 		Properties: k.node.Properties, LogDirs: k.node.LogDirs, Storage: path.Join(home, "bin", "kafka-storage.sh"),
 		Options: info.createOptions(k.node.Variables), Runs: append([]string{info.Path}, info.Args...)}
-	k.node.Properties = info.hostPath(k.node.Properties)
+	k.node.Properties = info.hostProperties(k.node.Properties)
 	for _, files := range []*[]string{&k.node.Logs, &k.node.LogDirs} {
 		var out []string
 		for _, f := range *files {
@@ -204,12 +205,20 @@ func (l looker) describeContainer(ctx context.Context, k *jvm, program, id, home
 func (c containerInfo) hostPath(file string) string {
 	best, out := "", ""
 	for _, m := range c.Mounts {
-		rest, in := strings.CutPrefix(file, strings.TrimSuffix(m.Destination, "/")+"/")
-		if in && len(m.Destination) > len(best) {
-			best, out = m.Destination, path.Join(m.Source, rest)
+		if inside := path.Clean(m.Destination); slashpath.Within(file, inside) && len(inside) > len(best) {
+			best, out = inside, path.Join(m.Source, strings.TrimPrefix(path.Clean(file), inside))
 		}
 	}
 	return out
+}
+
+// hostProperties returns the host path of a properties file, or "" unless it is mounted with its
+// directory. A controller's file is derived from that path, and must be visible in its container.
+func (c containerInfo) hostProperties(file string) string {
+	if out := c.hostPath(file); path.Dir(out) == c.hostPath(path.Dir(file)) {
+		return out
+	}
+	return ""
 }
 
 // createOptions returns the options that create an equivalent container.
