@@ -151,8 +151,8 @@ func TestOnlyRemoteAndTheLabRunCommands(t *testing.T) {
 		if under(f.pkg, "internal/remote") || under(f.pkg, "internal/rehearse/lab") || under(f.pkg, "internal/config/secrets") {
 			continue // secrets runs the operator's password tool on this machine, never a command on a node
 		}
-		if f.pkg == "test/monitoring/promtest" || f.pkg == "test/nightly" {
-			continue // they start Prometheus and go test
+		if f.pkg == "test/monitoring/promtest" || f.pkg == "test/nightly" || f.pkg == "test/testcmd" {
+			continue // they start Prometheus, go test and build tools
 		}
 		if slices.Contains(f.imports(), "os/exec") {
 			t.Errorf("%s imports os/exec: commands on nodes go through remote, which bounds their time and output", f.at)

@@ -2,13 +2,13 @@ package hosts_test
 
 import (
 	"fmt"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
 
 	"migrator/internal/base/buildinfo"
 	"migrator/internal/engine/status"
+	"migrator/test/testcmd"
 )
 
 // previousRelease is the last of the 0.1.0 builds whose stored data has a fixture.
@@ -16,11 +16,7 @@ const previousRelease = "ad08a1c9"
 
 func TestDeb_UpgradesAServiceInTheMiddleOfASoak(t *testing.T) {
 	requireHosts(t)
-	source := t.TempDir()
-	if out, err := exec.CommandContext(t.Context(), "sh", "-c", `git -C ../.. archive "$0" | tar -x -C "$1"`, previousRelease, source).CombinedOutput(); err != nil {
-		t.Fatalf("commit %s must be in this clone: %v: %s", previousRelease, err, out)
-	}
-	oldDeb, newDeb := buildPackageIn(t, source, "deb"), buildPackage(t, "deb")
+	oldDeb, newDeb := buildPackageIn(t, testcmd.Export(t, previousRelease), "deb"), buildPackage(t, "deb")
 	m := startHosts(t, buildMigrator(t))
 	m.cli = func(args ...string) (string, error) {
 		return m.try(append([]string{"exec", "ops", "/usr/bin/migrator"}, args...)...)

@@ -11,6 +11,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"migrator/test/testcmd"
 )
 
 // requireTools skips the test if a tool is missing, and in short mode, which leaves the test to the
@@ -27,20 +29,11 @@ func requireTools(t *testing.T, tools ...string) {
 	}
 }
 
-func run(t *testing.T, name string, args ...string) string {
-	t.Helper()
-	out, err := exec.CommandContext(t.Context(), name, args...).CombinedOutput()
-	if err != nil {
-		t.Fatalf("%s %s: %v\n%s", name, strings.Join(args, " "), err, out)
-	}
-	return string(out)
-}
-
 // buildPackages builds the packages for the host's architecture and returns their directory.
 func buildPackages(t *testing.T) string {
 	t.Helper()
 	out := t.TempDir()
-	run(t, "make", "-C", "../..", "package", "OUT="+out, "ARCHS="+runtime.GOARCH)
+	testcmd.Run(t, "make", "-C", "../..", "package", "OUT="+out, "ARCHS="+runtime.GOARCH)
 	return filepath.Join(out, "package")
 }
 
@@ -89,7 +82,7 @@ func testDebLifecycle(t *testing.T, deb string) {
 	}
 	root := newRootFS(t)
 	dpkg := func(args ...string) string {
-		return run(t, "dpkg", append([]string{"--root=" + root, "--force-script-chrootless", "--force-depends"}, args...)...)
+		return testcmd.Run(t, "dpkg", append([]string{"--root=" + root, "--force-script-chrootless", "--force-depends"}, args...)...)
 	}
 	if out := dpkg("--install", deb); !strings.Contains(out, "migrator init --zookeeper") {
 		t.Errorf("the installation does not print the next step:\n%s", out)
@@ -152,10 +145,10 @@ var link = regexp.MustCompile(`\]\(([^)#:]+)[)#]`)
 func TestInstall_IsSelfContained(t *testing.T) {
 	requireTools(t)
 	prefix := t.TempDir()
-	run(t, "make", "-C", "../..", "install", "OUT="+t.TempDir(), "PREFIX="+prefix)
+	testcmd.Run(t, "make", "-C", "../..", "install", "OUT="+t.TempDir(), "PREFIX="+prefix)
 	program, manual := filepath.Join(prefix, "bin/migrator"), filepath.Join(prefix, "share/doc/migrator")
 	t.Chdir("/")
-	run(t, program, "validate", "--config", filepath.Join(manual, "migrations.yaml"))
+	testcmd.Run(t, program, "validate", "--config", filepath.Join(manual, "migrations.yaml"))
 	links := 0
 	err := filepath.WalkDir(manual, func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(path) != ".md" {
@@ -181,7 +174,7 @@ func TestInstall_IsSelfContained(t *testing.T) {
 		}
 		unit := filepath.Join(t.TempDir(), "migrator.service")
 		write(t, unit, strings.ReplaceAll(string(text), "/usr/bin/migrator", program))
-		if out := run(t, "systemd-analyze", "verify", "--man=no", unit); out != "" {
+		if out := testcmd.Run(t, "systemd-analyze", "verify", "--man=no", unit); out != "" {
 			t.Errorf("systemd-analyze reports problems in the unit:\n%s", out)
 		}
 	})

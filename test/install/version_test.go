@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"migrator/test/testcmd"
 )
 
 func TestRevision_IncreasesWithEachCommit(t *testing.T) {
@@ -15,18 +17,18 @@ func TestRevision_IncreasesWithEachCommit(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
 	t.Setenv("PACKAGE_REVISION", "")
-	run(t, "git", "init")
-	run(t, "mkdir", "-p", "internal/base/buildinfo")
+	testcmd.Run(t, "git", "init")
+	testcmd.Run(t, "mkdir", "-p", "internal/base/buildinfo")
 	for _, want := range []string{"1.0.0-1", "1.0.0-2", "1.0.0-3", "1.0.1-1"} {
 		version, _, _ := strings.Cut(want, "-")
 		write(t, "internal/base/buildinfo/RELEASE", version)
-		run(t, "git", "add", ".")
-		run(t, "git", "-c", "user.name=test", "-c", "user.email=test@example.org", "commit", "--no-gpg-sign", "--allow-empty", "-m", want)
-		if got := version + "-" + strings.TrimSpace(run(t, "sh", script)); got != want {
+		testcmd.Run(t, "git", "add", ".")
+		testcmd.Run(t, "git", "-c", "user.name=test", "-c", "user.email=test@example.org", "commit", "--no-gpg-sign", "--allow-empty", "-m", want)
+		if got := version + "-" + strings.TrimSpace(testcmd.Run(t, "sh", script)); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	}
-	run(t, "git", "clone", "--depth=1", "file://"+dir, "shallow")
+	testcmd.Run(t, "git", "clone", "--depth=1", "file://"+dir, "shallow")
 	t.Chdir("shallow")
 	if out, err := exec.CommandContext(t.Context(), "sh", script).CombinedOutput(); err == nil || !strings.Contains(string(out), "PACKAGE_REVISION") {
 		t.Errorf("a shallow clone: %v: %s", err, out)

@@ -1,11 +1,8 @@
 package lab_test
 
 import (
-	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -13,6 +10,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/lab"
+	"migrator/test/testcmd"
 )
 
 // firstRelease is the commit whose data directories every later release must be able to open.
@@ -69,14 +67,7 @@ func TestFirstRelease_RollingRestartsResume(t *testing.T) {
 // buildRelease builds a commit of this repository and returns the path of the binary.
 func buildRelease(t *testing.T, commit string) string {
 	t.Helper()
-	dir := t.TempDir()
-	binary := filepath.Join(dir, "migrator")
-	for _, line := range []string{"git -C ../.. archive --format=tar " + commit + " | tar -x -C " + dir, "cd " + dir + " && CGO_ENABLED=0 go build -o " + binary + " ./cmd/migrator"} {
-		cmd := exec.CommandContext(t.Context(), "sh", "-c", line)
-		cmd.Env = os.Environ()
-		if output, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("release %s must be in this clone: %v: %s", commit, err, strings.TrimSpace(string(output)))
-		}
-	}
+	binary := filepath.Join(t.TempDir(), "migrator")
+	testcmd.Run(t, "env", "CGO_ENABLED=0", "go", "build", "-C", testcmd.Export(t, commit), "-o", binary, "./cmd/migrator")
 	return binary
 }

@@ -3,27 +3,20 @@ package lab_test
 import (
 	"debug/macho"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
 
 	"migrator/internal/rehearse/lab"
+	"migrator/test/testcmd"
 )
-
-func runTool(t *testing.T, argv ...string) {
-	t.Helper()
-	if out, err := exec.CommandContext(t.Context(), argv[0], argv[1:]...).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %v\n%s", argv, err, out)
-	}
-}
 
 // Only the service is emulated. Kafka and the client commands are native.
 func TestPlatform_Arm64PackageMigratesUnderEmulation(t *testing.T) {
 	nightly(t)
 	out := t.TempDir()
-	runTool(t, "make", "-C", "../..", "package", "OUT="+out, "ARCHS=arm64")
-	runTool(t, "sh", "-c", `dpkg-deb --extract "$0"/package/*_arm64.deb "$0"/root`, out)
+	testcmd.Run(t, "make", "-C", "../..", "package", "OUT="+out, "ARCHS=arm64")
+	testcmd.Run(t, "sh", "-c", `dpkg-deb --extract "$0"/package/*_arm64.deb "$0"/root`, out)
 	emulated := filepath.Join(out, "emulated")
 	if err := os.WriteFile(emulated, []byte("#!/bin/sh\n"+`exec qemu-aarch64 "${0%/*}/root/usr/bin/migrator" "$@"`), 0o700); err != nil {
 		t.Fatal(err)
@@ -39,7 +32,7 @@ func TestPlatform_Arm64PackageMigratesUnderEmulation(t *testing.T) {
 func TestPlatform_MacOSBinariesBuild(t *testing.T) {
 	nightly(t)
 	out := t.TempDir()
-	runTool(t, "make", "-C", "../..", "macos", "OUT="+out, "ARCHS=amd64 arm64")
+	testcmd.Run(t, "make", "-C", "../..", "macos", "OUT="+out, "ARCHS=amd64 arm64")
 	for arch, cpu := range map[string]macho.Cpu{"amd64": macho.CpuAmd64, "arm64": macho.CpuArm64} {
 		binary, err := macho.Open(filepath.Join(out, "darwin-"+arch, "migrator"))
 		if err != nil {
