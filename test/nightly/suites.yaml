@@ -74,14 +74,14 @@ suites:
       - TestImage_Serves
 
   - name: package-upgrade
-    covers: [engine, deploy/package, internal/base/buildinfo, internal/datadir/journal, internal/server/service, cmd/migrator/unfilled.yaml]
+    covers: [engine, deploy/package, internal/base/buildinfo, internal/datadir/journal, internal/server/service, cmd/migrator/unfilled.yaml, test/testcmd]
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
       - TestDeb_UpgradesAServiceInTheMiddleOfASoak
 
   - name: platforms
-    covers: [deploy/package, Makefile, cmd/migrator, internal/remote, internal/datadir/..., internal/rehearse/lab]
+    covers: [deploy/package, Makefile, cmd/migrator, internal/remote, internal/datadir/..., internal/rehearse/lab, test/testcmd]
     prepare: sh test/nightly/tools.sh qemu-aarch64:qemu-user
     package: test/lab
     tests:
@@ -89,7 +89,7 @@ suites:
       - TestPlatform_MacOSBinariesBuild
 
   - name: upgrades
-    covers: [internal/phases/upgrade, internal/phases/planner, internal/kafka/release, internal/kafka/configdef, internal/kafka/kafkaadmin, internal/engine/execute]
+    covers: [internal/phases/upgrade, internal/phases/planner, internal/kafka/release, internal/kafka/configdef, internal/kafka/kafkaadmin, internal/engine/execute, test/testcmd]
     package: test/lab
     tests:
       - TestUpgrade_ExpressToKafka4
@@ -113,7 +113,7 @@ suites:
       - TestUpgradeHolds_EachHasAWayOn
 
   - name: old-clusters
-    covers: [engine, internal/configgen, internal/kafka/configdef, internal/preflight/findings, docs/zookeeper-upgrade.md]
+    covers: [engine, internal/configgen, internal/kafka/configdef, internal/preflight/findings, docs/zookeeper-upgrade.md, test/testcmd]
     package: test/lab
     tests:
       - TestOldCluster_TheTableOfChangesMatchesTheJARs
@@ -246,7 +246,7 @@ suites:
       - TestLogsByCommand
 
   - name: outages
-    covers: [engine, internal/revert, internal/engine/status/..., internal/datadir/..., internal/server/..., deploy/prometheus]
+    covers: [engine, internal/revert, internal/engine/status/..., internal/datadir/..., internal/server/..., deploy/prometheus, test/testcmd]
     package: test/lab
     tests:
       - TestOnCall_OutagesAreReportedAndResolved
@@ -395,7 +395,7 @@ suites:
       - TestFleet_ReportsAStoppedBrokerOnceAndPausesARoll
 
   - name: install
-    covers: [deploy/package, Makefile, internal/base/buildinfo]
+    covers: [deploy/package, Makefile, internal/base/buildinfo, test/testcmd]
     package: test/install
     tests:
       - TestPackages
