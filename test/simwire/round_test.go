@@ -74,12 +74,26 @@ func TestObserver_MatchesTheSimulatedCluster(t *testing.T) {
 				advanceToDualWrite(t, c)
 			}
 			o, want := newObserver(t, m), wantAll(m)
+			simulated := c.Live(simcluster.NewStore(), simcluster.NewStore())
+			before := simulated.Round(t.Context(), want)
 			o.Round(t.Context(), want) // starts the slow background reads
 			got := pollUntilComplete(t.Context(), o, want)
-			simulated := c.Live(simcluster.NewStore(), simcluster.NewStore())
-			compare(t, simulated.Round(t.Context(), want), got, phase != "before")
+			after := simulated.Round(t.Context(), want)
+			compare(t, after, got, phase != "before")
+			// No-op records advance the offset between any two reads.
+			if low, offset, high := scanOffset(before), scanOffset(got), scanOffset(after); offset < low || offset > high {
+				t.Errorf("ZKTopics.Offset = %d, want %d to %d", offset, low, high)
+			}
 		})
 	}
+}
+
+// scanOffset returns the offset in /migration at the time of the topic scan, or -1 if there is none.
+func scanOffset(s facts.Snapshot) int64 {
+	if topics, _ := s.ZKTopics.Get(); topics.Offset != nil {
+		return *topics.Offset
+	}
+	return -1
 }
 
 // pollUntilComplete polls until the snapshot includes the results of the background reads.
@@ -101,7 +115,7 @@ func compare(t *testing.T, want, got facts.Snapshot, quorum bool) {
 	compareFact(t, "Registered", want.Registered, got.Registered, cmpopts.IgnoreFields(facts.Registration{}, "Host", "Port", "Endpoints"))
 	compareFact(t, "Ensemble", want.Ensemble, got.Ensemble, cmpopts.IgnoreFields(facts.ZKMember{}, "Address", "Mode", "Version"))
 	compareFact(t, "Deleting", want.Deleting, got.Deleting)
-	compareFact(t, "ZKTopics", want.ZKTopics, got.ZKTopics, cmpopts.IgnoreFields(facts.ZKTopics{}, "ProducerIDs", "Tokens"), cmp.Comparer(func(a, b facts.Fact[kraftlog.Settings]) bool { return a.Known() && b.Known() }))
+	compareFact(t, "ZKTopics", want.ZKTopics, got.ZKTopics, cmpopts.IgnoreFields(facts.ZKTopics{}, "Offset", "ProducerIDs", "Tokens"), cmp.Comparer(func(a, b facts.Fact[kraftlog.Settings]) bool { return a.Known() && b.Known() }))
 	compareFact(t, "ZKMarker", want.ZKMarker, got.ZKMarker)
 	compareFact(t, "Metadata", want.Metadata, got.Metadata, cmpopts.IgnoreFields(facts.Metadata{}, "From", "Controller"), cmpopts.IgnoreFields(facts.MetadataBroker{}, "Host", "Port"))
 	compareFact(t, "MinISR", want.MinISR, got.MinISR)
