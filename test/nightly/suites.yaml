@@ -422,7 +422,7 @@ suites:
     run: '"$GO" test -vet=off -count=1 -timeout 80m ./test/wide'
 
   - name: race
-    covers: [cmd/..., internal/..., web/..., test/architecture, test/browser, test/compat, test/docgen, test/headlines, test/manual, test/monitoring/..., test/nightly]
+    covers: [cmd/..., internal/..., web/..., test/...]
     prepare: sh test/nightly/tools.sh "gcc:gcc libc6-dev"
     run: GOGC=400 MIGRATOR_NIGHTLY= CGO_ENABLED=1 "$GO" test -vet=off -count=1 -short -race -timeout 80m $("$GO" list ./... | grep -v /test/lab)
 
