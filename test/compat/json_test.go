@@ -84,6 +84,8 @@ func (s schema) describeNamed(t *types.Named) string {
 	pkg, name := t.Obj().Pkg(), types.TypeString(t, (*types.Package).Name)
 	_, isStruct := t.Underlying().(*types.Struct)
 	switch {
+	case name == "jsontext.Value": // since Go 1.27, json.RawMessage is an alias of it
+		return "json.RawMessage"
 	case pkg == nil || !strings.HasPrefix(pkg.Path(), "migrator/") || s.visited[name]:
 		return name
 	case strings.HasPrefix(name, "facts.Fact["): // it marshals its unexported value
