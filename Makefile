@@ -98,8 +98,10 @@ update: ## rewrite golden files and docs/reference; review the diff before you c
 	$(GO) test ./test/monitoring -run TestMetricsReference -update
 	$(GO) test ./test/compat ./internal/server/httpapi -run TestReleased -update
 
-vuln: ## check for known vulnerabilities; needs internet access to VULN_DB, so no test runs it
-	GOFLAGS= $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0 -db $(VULN_DB) ./cmd/migrator
+vuln: ## check Go and the modules for known vulnerabilities in VULN_DB; the call traces are in bin/vuln.json
+	@mkdir -p $(OUT)
+	GOFLAGS= $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0 -db $(VULN_DB) -format json ./cmd/migrator > $(OUT)/vuln.json
+	@$(GO) run ./test/vuln < $(OUT)/vuln.json
 
 fix: ## format the Go code
 	gofmt -w cmd internal test web
