@@ -141,7 +141,7 @@ func (s *supervisor) answer(ctx context.Context, conn net.Conn) {
 		return
 	}
 	go func() { // ends when either side closes the connection
-		_, _ = conn.Read(make([]byte, 1))
+		_, _ = io.Copy(io.Discard, conn) // the decoder may have left the final newline unread
 		cancel()
 	}()
 	rep := s.do(ctx, req)
