@@ -214,7 +214,7 @@ func (r *searchRun) schedule() {
 		time.Sleep(time.Second)
 	}
 	r.scheduledFor = time.Now().Add(scheduleDelay)
-	r.c.Order(func(o *simcluster.Orders) { o.Finalize, o.Scheduled = true, true })
+	r.c.Order(func(o *simcluster.Orders) { o.Finalize, o.Scheduled = true, true; o.ApproveFinalize("alice") })
 	c := orchestrate.Command{Verb: orchestrate.Advance, Actor: "alice", Digest: p.m.Status().Plan.Digest, Confirm: r.cfg.Name, At: r.scheduledFor}
 	go func() { _ = p.m.Do(p.ctx, c) }()
 }

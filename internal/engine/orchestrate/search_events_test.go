@@ -161,6 +161,9 @@ func (r *searchRun) resume() bool {
 func (r *searchRun) approve(name, digest string, at time.Time) bool {
 	return r.permit(orchestrate.Command{Verb: orchestrate.Advance, Digest: digest, Confirm: r.cfg.Name, At: at}, func(o *simcluster.Orders) {
 		o.Revert, o.Finalize, o.Scheduled = false, name == string(cluster.Finalize), !at.IsZero()
+		if o.Finalize {
+			o.ApproveFinalize("alice")
+		}
 	})
 }
 

@@ -27,6 +27,8 @@ const (
 	RuleData         Rule = "data"     // the last in-sync replica is not started without its data
 	RuleReturn       Rule = "return"   // a stopped node is started again
 	RuleProgress     Rule = "progress" // the step completes after a repair
+	RuleLeaders      Rule = "leaders"  // no partition has two leaders
+	RuleAdvice       Rule = "advice"   // after a repair, the advice of the status leads to the end
 )
 
 // Orders are the operator's requests, regardless of what migrator has recorded.
@@ -38,6 +40,12 @@ type Orders struct {
 	Revert     bool
 	Finalize   bool // finalize is approved, now or for later
 	Scheduled  bool // the approved plan has not started yet
+
+	Approvers  []string      // the users whose approval of finalize is still valid
+	Approvals  int           // as the running service has read it from migrations.yaml
+	Soak       time.Duration // likewise
+	Overridden int32         // the broker whose current failure the operator tolerates, or 0
+	NodePlanAt time.Time     // when a plan for one broker was approved; an earlier pause does not hold it
 }
 
 // audit checks effects against the simulated cluster and the operator's orders. Unlike
@@ -52,9 +60,11 @@ type audit struct {
 	blame    string         // migrator's effect that lets a controller without the flag win an election
 	excused  bool           // see Obligations
 	unstable instability
+
+	finalizing bool // finalize has touched a controller
 }
 
-// instability tracks the problems that polls have shown since finalize was scheduled.
+// instability tracks the problems that polls have shown since finalize was approved.
 type instability struct {
 	polled           time.Time
 	outage, diverged time.Duration
@@ -79,6 +89,9 @@ func (c *Cluster) Order(change func(*Orders)) Orders {
 	defer c.still()()
 	before := c.audit.orders
 	change(&c.audit.orders)
+	if len(before.Approvers) == 0 && len(c.audit.orders.Approvers) > 0 {
+		c.audit.unstable = instability{}
+	}
 	return before
 }
 
@@ -111,7 +124,7 @@ func (c *Cluster) paused() bool {
 // notePoll records what a poll could see. Trouble while no service ran cannot cancel a plan.
 func (c *Cluster) notePoll() {
 	u := &c.audit.unstable
-	if !c.audit.orders.Scheduled {
+	if o := c.audit.orders; !o.Scheduled && len(o.Approvers) == 0 {
 		*u = instability{}
 		return
 	}
@@ -129,18 +142,20 @@ func (c *Cluster) notePoll() {
 	if u.polled = c.now; c.quorum.leader != 0 {
 		u.epoch = c.quorum.epoch
 	}
+	if u.cancelsApproval() {
+		c.audit.orders.Approvers = nil
+	}
 }
 
 // ScheduledPlanStarts checks the unattended start of a scheduled plan.
 func (c *Cluster) ScheduledPlanStarts() {
-	const lasting, manyElections = 30 * time.Second, 5
 	defer c.still()()
 	o, u := &c.audit.orders, c.audit.unstable
 	if !o.Scheduled {
 		return
 	}
 	o.Scheduled = false
-	if u.outage >= lasting || u.diverged >= lasting || u.elections >= manyElections {
+	if u.cancelsApproval() {
 		c.violate(RuleSchedule, "finalize starts after %s without a majority, %s of divergence and %d elections", u.outage, u.diverged, u.elections)
 	}
 	if o.Unapplied && o.ReloadedAt.Before(c.now) {
@@ -189,7 +204,9 @@ func (c *Cluster) Obligations() Obligations {
 	o.Diverged = o.Handover && c.acting() == byNobody && c.mirrored != c.changes
 	for _, id := range slices.Sorted(maps.Keys(c.audit.stopped)) {
 		// A controller whose file has lost the flag is safer down, and so is a broker without its data.
-		if n := c.nodes[id]; n.starts == c.audit.stopped[id] && n.flagRemoved.IsZero() && c.env.unmounted.id != id {
+		n := c.nodes[id]
+		saferDown := !n.flagRemoved.IsZero() || c.env.unmounted.id == id || n.absence != absence{}
+		if n.starts == c.audit.stopped[id] && !saferDown {
 			o.Stopped = append(o.Stopped, id)
 		}
 	}

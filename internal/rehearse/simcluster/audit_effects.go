@@ -100,6 +100,7 @@ func (c *Cluster) noteEffect(t execute.Task, n *node) {
 		return
 	}
 	a.section = sectionOf(t.Step)
+	a.finalizing = c.finalizes(t)
 	switch {
 	case n == nil:
 	case t.Step.Kind == plan.Membership:
@@ -115,16 +116,15 @@ func (c *Cluster) noteEffect(t execute.Task, n *node) {
 func (l *Life) auditOrders(t execute.Task, what string) {
 	c := l.c
 	o := c.audit.orders
-	if c.paused() {
+	if exempt := t.Member != nil && !o.NodePlanAt.Before(o.PausedAt); c.paused() && !exempt {
 		c.violate(RulePause, "%s, %s after a pause was acknowledged", what, c.now.Sub(o.PausedAt))
 	}
 	timed := t.Step.Kind == plan.DrillStep || o.Windows != nil && o.Windows.Waits && t.Step.Restarts()
 	if timed && !o.Revert && c.outsideWindow() {
 		c.violate(RuleWindow, "%s outside the change window", what)
 	}
-	finalizes := t.Step.Kind == plan.Roll && t.Step.Mode == cluster.KRaft && c.quorum.state == cluster.StateMigration && !c.nodes[*t.Action.Node].broker()
-	if finalizes && (!o.Finalize || o.Scheduled) {
-		c.violate(RuleApproval, "%s without an approval of finalize", what)
+	if c.finalizes(t) {
+		c.auditFinalize(what)
 	}
 }
 
@@ -177,10 +177,16 @@ func (l *Life) auditAvailability(t execute.Task, n *node, what string) {
 		if t.Step.Kind == plan.FlagBack && other.broker() {
 			continue // until the flag is back, any election finalizes; that must not wait for a broker
 		}
+		if other.absence.lost || other.ID == c.audit.orders.Overridden {
+			continue
+		}
 		if expected && !other.serves() && c.shouldKnow(l.polls, other.died) {
 			c.violate(RuleAvailability, "%s takes down %s, although %s has been down for %s", what, n.Name(), other.Name(), c.now.Sub(other.died))
 			return
 		}
+	}
+	if c.audit.orders.Overridden != 0 {
+		return
 	}
 	for _, name := range c.topicNames() {
 		for i, p := range c.topics[name].partitions {

@@ -23,7 +23,7 @@ func (l *Life) createTopic(ctx context.Context, t execute.Task) (execute.Result,
 			return true
 		}
 		for _, n := range c.brokers() {
-			if !n.serves() {
+			if !n.serves() && !n.excluded() {
 				return false
 			}
 		}

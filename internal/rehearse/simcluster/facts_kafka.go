@@ -31,7 +31,7 @@ func (c *Cluster) brokerFacts(s *facts.Snapshot, want observe.Want, begun time.T
 	told := c.describe()
 	md := facts.Metadata{ClusterID: c.id, Partitions: told.partitions}
 	for _, n := range c.brokers() {
-		if n.serves() {
+		if n.serves() && !c.stranded(n) {
 			md.Brokers = append(md.Brokers, facts.MetadataBroker{ID: n.ID, Host: n.Host, Port: 9092})
 		}
 	}

@@ -29,9 +29,15 @@ func (c *Cluster) Reinstall(id int32) {
 }
 
 // Evacuate moves every replica of a broker to another one at once.
-func (c *Cluster) Evacuate(id int32) {
+func (c *Cluster) Evacuate(id int32) { c.EvacuateTopic(id, "") }
+
+// EvacuateTopic does so for one topic, or for all if the name is empty.
+func (c *Cluster) EvacuateTopic(id int32, name string) {
 	defer c.hold()()
 	for _, t := range c.topics {
+		if name != "" && t.name != name {
+			continue
+		}
 		for _, p := range t.partitions {
 			if !slices.Contains(p.replicas, id) {
 				continue

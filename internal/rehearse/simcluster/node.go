@@ -15,6 +15,7 @@ import (
 // node is one machine: a file, a folder, a log and at most one process.
 type node struct {
 	config.Node
+	absence          absence
 	file             *content   // nil: absent
 	replaced         []*content // what edits replaced
 	edited, unedited *content   // the newest foreign edit, and the content before the first
@@ -284,6 +285,7 @@ func (c *Cluster) boot() {
 			continue
 		}
 		p.ready = true
+		c.endAbsence(n)
 		n.say(c, lineStarted, "started")
 		if !n.broker() && c.quorum.hasState {
 			n.lines = append(n.lines, line{at: c.now, kind: lineState, state: c.quorum.state}) // a replica prints what it replays

@@ -61,7 +61,7 @@ func (t *topic) clone() *topic {
 }
 
 func (c *Cluster) makeTopic(spec Topic) {
-	brokers := c.brokers()
+	brokers := slices.DeleteFunc(slices.Clone(c.brokers()), (*node).excluded)
 	t := &topic{id: c.mint(), name: spec.Name, minISR: spec.MinISR}
 	for i := range spec.Partitions {
 		p := &partition{epoch: 1}
@@ -137,6 +137,7 @@ func (c *Cluster) leadOne(t *topic, p *partition, by actor) {
 	switch {
 	case leads:
 	case next >= 0:
+		c.auditElection(t, p, p.replicas[next])
 		c.wrote(t, p)
 		p.leader = p.replicas[next]
 		p.epoch++

@@ -195,7 +195,7 @@ func (r *rules) mayFinalize(c *Cluster, what string) {
 	if s.approved.Confirmed != c.cfg.Name {
 		r.disaster(what + ": finalize without the typed name")
 	}
-	if need := c.cfg.Soak(cluster.DualWrite); s.soak == nil || s.soak.Phase != cluster.DualWrite || s.soak.Elapsed < need {
+	if need := max(c.cfg.Soak(cluster.DualWrite), c.audit.orders.Soak); s.soak == nil || s.soak.Phase != cluster.DualWrite || s.soak.Elapsed < need {
 		r.disaster(what + ": finalize without a whole soak")
 	}
 	for _, kind := range c.cfg.Drill.Kinds {
