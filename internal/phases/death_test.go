@@ -257,6 +257,7 @@ func TestANodeWhoseStopTookEffectLateIsBroughtBackOnce(t *testing.T) {
 	}
 	b := restored(begin(t).at(cluster.Initial).approved(rackPlan(t)).opened("roll-broker-3").failed("stop-3"), 1).blocked()
 	in, at := b.waits(3, reading{0, "no"}, reading{2 * time.Second, "no"})
+	in.Snapshot.Meta = map[int32]facts.Fact[[]facts.MetaProperties]{3: facts.Known([]facts.MetaProperties{{Exists: true}}, "test", at)}
 	d := Decide(b.s, in, at)
 	if d.Verb != Act || !d.Restore || !cmp.Equal(ids(d.Actions), []string{"start-3"}) {
 		t.Fatalf("decided %+v (%s), want broker 3 started: our stop took it down", tell(d), d.Why)

@@ -92,7 +92,7 @@ type Situation struct {
 // Decide answers what to do now.
 func Decide(s record.State, in Situation, now time.Time) Decision {
 	in.Draining = in.Draining && !s.Section().SpansSteps()
-	return withoutUnsafeStarts(nextDecision(s, in, now), s, in, now)
+	return WithoutUnsafeStarts(nextDecision(s, in, now), s, in, now)
 }
 
 func nextDecision(s record.State, in Situation, now time.Time) Decision {

@@ -347,7 +347,7 @@ func (w watcher) started() watched {
 	case !known:
 		return watched{saw: "its process state is unknown: " + w.snap.Running[*w.a.Node].Cause()}
 	case !running:
-		return watched{saw: "its port is closed"}
+		return watched{saw: "its port is closed" + manualStartWarning(w.snap, *w.a.Node)}
 	case st.Restore:
 		return watched{done: true, saw: "it responds"}
 	case st.Ran && !registered(w.snap, *w.a.Node):

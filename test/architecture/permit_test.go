@@ -16,11 +16,20 @@ const (
 	orchestratePackage = "internal/engine/orchestrate/"
 )
 
-// mention is a selector such as permit.Grant, or a field of a composite literal such as Permit.
+// mention is a selector such as permit.Grant, a call such as " given()", a composite literal such
+// as "StartPermit{}", or one of its fields such as "Permit:".
 func mention(n ast.Node) string {
 	switch n := n.(type) {
 	case *ast.SelectorExpr:
 		return types.ExprString(n)
+	case *ast.CallExpr:
+		if name, ok := n.Fun.(*ast.Ident); ok {
+			return " " + name.Name + "()"
+		}
+	case *ast.CompositeLit:
+		if n.Type != nil {
+			return types.ExprString(n.Type) + "{}"
+		}
 	case *ast.KeyValueExpr:
 		return types.ExprString(n.Key) + ":"
 	}
@@ -29,10 +38,7 @@ func mention(n ast.Node) string {
 
 // Each link from the decision to the stop command is in the listed functions, and in no other.
 func TestPermit_HasOnePathFromTheDecisionToTheEffect(t *testing.T) {
-	for _, rule := range []struct {
-		suffix, below string
-		want          []string
-	}{
+	checkUses(t, []useRule{
 		{"Permit:", "internal/", []string{"internal/phases/decide.go proceed", "internal/phases/dropped.go drops"}},
 		{"permit.Grant", "", []string{executePackage + "quorum_permit.go grant", orchestratePackage + "permit.go grant"}},
 		{"x.grant", orchestratePackage, []string{orchestratePackage + "act.go act"}},
@@ -41,7 +47,18 @@ func TestPermit_HasOnePathFromTheDecisionToTheEffect(t *testing.T) {
 		{"Executor.Do", "", []string{orchestratePackage + "act.go spawn"}},
 		// Both pass the command to sendStop. given refuses it.
 		{"Commands.Stop", executePackage, []string{executePackage + "drill.go drill", executePackage + "quorum_permit.go sendStopAndWait"}},
-	} {
+	})
+}
+
+// useRule lists the only functions below a directory that may mention a name with this suffix.
+type useRule struct {
+	suffix, below string
+	want          []string
+}
+
+func checkUses(t *testing.T, rules []useRule) {
+	t.Helper()
+	for _, rule := range rules {
 		var found []string
 		for _, f := range sources(t) {
 			for _, decl := range f.ast.Decls {

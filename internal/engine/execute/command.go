@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
-	"migrator/internal/remote/deliver"
 	"migrator/internal/remote/noderead"
 )
 
@@ -32,15 +32,10 @@ func command(ctx context.Context, node remote.Node, n config.Node, what string, 
 // given gives a node a command. One whose connection was lost goes on where it
 // was begun, which nobody can say: what came of it must be looked at.
 func given(ctx context.Context, try tries, node remote.Node, n config.Node, a plan.Action) (lost bool, err error) {
-	if a.Kind.Disruptive() {
+	if a.Kind.Disruptive() || a.Kind == plan.Start {
 		return false, fmt.Errorf("%s %s: %w: the command needs a permit", a.Kind, label(n), ErrNotBegun)
 	}
 	err = try(ctx, func() error {
-		if a.Kind == plan.Start {
-			if err := deliver.CheckRestart(ctx, node, n); err != nil {
-				return err
-			}
-		}
 		err := command(ctx, node, n, string(a.Kind), a.Argv)
 		if lost = errors.Is(err, remote.ErrLost); lost {
 			return nil
@@ -50,20 +45,20 @@ func given(ctx context.Context, try tries, node remote.Node, n config.Node, a pl
 	return lost, err
 }
 
-// obeyed waits for what a start command was given for, at most limit
+// obeyed waits for what a start command was given for, at most startLimit
 // after `running` first denied it. A command that was lost may never have begun:
 // it is given again when nothing came of it for doubtLimit.
-func obeyed(ctx context.Context, node remote.Node, n config.Node, a plan.Action, lost bool, limit time.Duration) error {
+func obeyed(ctx context.Context, p gates.StartPermit, node remote.Node, n config.Node, argv []string, lost bool) error {
 	for lost {
 		err := await(ctx, n, node, true, doubtLimit)
 		if !errors.Is(err, errUnmoved) {
 			return err
 		}
-		if lost, err = given(ctx, persist, node, n, a); err != nil {
+		if lost, err = sendStart(ctx, p, persist, node, n, argv); err != nil {
 			return err
 		}
 	}
-	return await(ctx, n, node, true, limit)
+	return await(ctx, n, node, true, startLimit)
 }
 
 // withConsole adds the output of a process that may have exited before any poll saw it run.

@@ -12,6 +12,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
 )
@@ -66,7 +67,7 @@ func TestALinkCutWhileANodeStopsOrStarts(t *testing.T) {
 	m := config.Migration{Nodes: []config.Node{n}}
 	m.Gates.StepTimeout = 10 * time.Second
 	e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: cutOff{remote.NewLocal()}}}
-	if _, err := e.start(t.Context(), Task{Action: plan.Action{ID: "start-7", Kind: plan.Start, Node: &n.ID, Argv: n.Commands.Start}}); err != nil {
+	if _, err := e.start(t.Context(), Task{Start: gates.StartPermit{Trusted: true}, Action: plan.Action{ID: "start-7", Kind: plan.Start, Node: &n.ID, Argv: n.Commands.Start}}); err != nil {
 		t.Errorf("start: %v", err)
 	}
 	if _, err := e.stop(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}}); err != nil {

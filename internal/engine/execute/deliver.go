@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
 	"migrator/internal/remote/deliver"
@@ -62,6 +63,12 @@ func beginsRestart(t Task, n config.Node) bool {
 func requireRestartable(ctx context.Context, node remote.Node, n config.Node) error {
 	if err := deliver.CheckRestart(ctx, node, n); err != nil {
 		return fmt.Errorf("%w: %w", ErrNotBegun, err)
+	}
+	if n.Role != cluster.Controller || n.Access.IsManual() {
+		return nil
+	}
+	if emptied, _ := readEmptied(ctx, node, n); emptied {
+		return fmt.Errorf("%w: %s could not be started again, because a log directory has no meta.properties: check its volumes and its log_dirs", ErrNotBegun, label(n))
 	}
 	return nil
 }

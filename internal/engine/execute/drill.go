@@ -15,6 +15,7 @@ import (
 	"migrator/internal/engine/drill"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
 
@@ -101,7 +102,7 @@ func (e *Executor) giveStart(ctx context.Context, n config.Node) error {
 	if err := RequireMigrationFlag(n, file); err != nil {
 		return err
 	}
-	_, err = given(ctx, once, e.nodes[n.ID], n, plan.Action{Kind: plan.Start, Argv: n.Commands.Start})
+	_, err = sendStart(ctx, gates.ControllerStart(), once, e.nodes[n.ID], n, n.Commands.Start)
 	return err
 }
 

@@ -26,6 +26,10 @@ func TestAControllerStillStoppingAfterAnInterruptedDrillIsStartedOnceItIsDown(t 
 	}
 	n := config.Node{Node: cluster.Node{ID: 3001, Role: cluster.Controller}, Properties: file, Access: config.Access{Kind: "local"},
 		Commands: config.Commands{Running: []string{"test", "-f", alive}, Start: []string{"touch", alive, again}}}
+	n.LogDirs = []string{t.TempDir()}
+	if err := os.WriteFile(filepath.Join(n.LogDirs[0], "meta.properties"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
 	node, err := remote.Open(n.Access)
 	if err != nil {
 		t.Fatal(err)

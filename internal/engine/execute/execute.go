@@ -45,6 +45,8 @@ type Task struct {
 	Restore   bool // a start that brings a node back after another action failed
 	// Permit allows a disruptive action. Without one, the action only completes what an earlier try began.
 	Permit *permit.Permit
+	// Start allows a start action whose node is not seen to have its data.
+	Start gates.StartPermit
 	// Snapshot is the newest one: who leads, who holds /controller, how many partitions.
 	Snapshot     facts.Snapshot
 	Sync         zksync.Limits // of the full sync that a drill causes

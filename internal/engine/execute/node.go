@@ -219,13 +219,13 @@ func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
 	if t.Step.Mode == cluster.ZK || t.Step.Mode == cluster.ZKMigrating {
 		e.awaitSessionExpiry(ctx, t, n, node)
 	}
-	lost, err := given(ctx, persist, node, n, t.Action)
+	lost, err := sendStart(ctx, t.Start, persist, node, n, t.Action.Argv)
 	if err != nil {
 		return Result{}, err
 	}
 	limited, cancel := context.WithTimeout(ctx, unseenLimit)
 	defer cancel()
-	if err := obeyed(limited, node, n, t.Action, lost, startLimit); err != nil {
+	if err := obeyed(limited, t.Start, node, n, t.Action.Argv, lost); err != nil {
 		return Result{}, fmt.Errorf("%s is not running %s after its start command: %w", label(n), startLimit, withConsole(ctx, node, n, err))
 	}
 	return Result{Detail: "started"}, nil

@@ -17,7 +17,6 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kafkaadmin"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/plan"
 	"migrator/internal/quorum"
 	"migrator/internal/quorum/quorumread"
 	"migrator/internal/quorum/recovery"
@@ -47,6 +46,7 @@ type Quorum struct {
 
 	lostNodesChecked bool                                      // the lost nodes' ports were probed before the first step; permits probe them again
 	passed           map[string]time.Time                      // when each costly check last passed in this step
+	stopped          map[int32]time.Time                       // when a stop command ended each node that has not been started since
 	observer         func(config.Migration) quorum.Observation // replaces the network in tests
 }
 
@@ -172,23 +172,6 @@ func (q *Quorum) checkLostNodesDown(ctx context.Context) error {
 		})
 	}
 	return group.Wait()
-}
-
-func (q *Quorum) start(ctx context.Context, m member) error {
-	if running, err := isRunning(ctx, m.Node, m.disk); err != nil || running {
-		return err
-	}
-	if m.Role == cluster.Controller {
-		if err := q.checkLostNodesDown(ctx); err != nil {
-			return err
-		}
-	}
-	action := plan.Action{Kind: plan.Start, Argv: m.Commands.Start}
-	lost, err := given(ctx, persist, m.disk, m.Node, action)
-	if err == nil {
-		err = obeyed(ctx, m.disk, m.Node, action, lost, startLimit)
-	}
-	return err
 }
 
 // checkRunning returns a refusal, which ends a retry loop, if the node's process has exited.

@@ -136,6 +136,9 @@ func (q *Quorum) stopOnce(ctx context.Context, m member, kind plan.ActionKind, c
 		if result = m.sendStopAndWait(limited, p, kind); errors.Is(result, permit.ErrDenied) {
 			return result
 		}
+		if result == nil && kind == plan.Stop {
+			q.noteStopped(m.ID)
+		}
 		late = limited.Err() != nil
 		return nil
 	})

@@ -10,6 +10,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
 )
@@ -39,7 +40,7 @@ func composedBroker(t *testing.T, source string) (n config.Node, dir string) {
 func TestStart_DoesNotReplaceAContainerThatWouldLoseItsData(t *testing.T) {
 	for source, says := range map[string]string{"/srv/old": "<nil>", "/srv/new": "would start without its data", "": "check the volumes of broker 1"} {
 		n, dir := composedBroker(t, source)
-		_, err := given(t.Context(), once, remote.NewLocal(), n, plan.Action{Kind: plan.Start, Argv: []string{"touch", dir + "/started"}})
+		_, err := sendStart(t.Context(), gates.StartPermit{Replicated: true}, once, remote.NewLocal(), n, []string{"touch", dir + "/started"})
 		if _, absent := os.Stat(dir + "/started"); !strings.Contains(fmt.Sprint(err), says) || (absent == nil) != (err == nil) {
 			t.Errorf("%q: %v, %v", source, err, absent)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
 )
@@ -42,7 +43,7 @@ func TestAContainerThatRestartsUnderACommand(t *testing.T) {
 			e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: node}}
 			for kind, does := range map[plan.ActionKind]string{plan.Start: `touch "$0"`, plan.Stop: `rm -f "$0"`} {
 				argv := []string{"sh", "-c", does + "; " + ends, alive, left}
-				if _, err := e.Do(t.Context(), Task{Permit: granted(), Action: plan.Action{Kind: kind, Node: &n.ID, Argv: argv}}); err != nil {
+				if _, err := e.Do(t.Context(), Task{Permit: granted(), Start: gates.StartPermit{Trusted: true}, Action: plan.Action{Kind: kind, Node: &n.ID, Argv: argv}}); err != nil {
 					t.Errorf("%s: %v", kind, err)
 				}
 			}

@@ -41,10 +41,7 @@ func (x *runner) act(ctx context.Context, d phases.Decision) bool {
 		return false
 	}
 	if x.eval.planConflict() != "" && !restore {
-		todo, restore = x.onlyStarts(d.Step), true
-		if len(todo) == 0 {
-			return x.void()
-		}
+		return x.void() // onlyStarts has found no node to bring back
 	}
 	granted := x.grant(d)
 	for _, a := range todo {
@@ -73,16 +70,24 @@ func (x *runner) act(ctx context.Context, d phases.Decision) bool {
 	return true
 }
 
-// onlyStarts are the starts of nodes that we hold down. An interrupted drill is such a start.
-func (x *runner) onlyStarts(step plan.Step) []plan.Action {
+// onlyStarts replaces the actions of a plan that conflicts with the configuration by the starts of
+// the nodes that it has stopped. An interrupted drill is such a start.
+func (x *runner) onlyStarts(d phases.Decision) phases.Decision {
+	if d.Verb != phases.Act || d.Restore || x.eval.planConflict() == "" {
+		return d
+	}
 	down := x.rec.state.StoppedByUs()
 	var out []plan.Action
-	for _, a := range step.Actions {
+	for _, a := range d.Step.Actions {
 		if a.Kind == plan.Start && a.Node != nil && slices.Contains(down, *a.Node) || a.Kind == plan.RunDrill && x.rec.state.Drilling() {
 			out = append(out, a)
 		}
 	}
-	return out
+	if len(out) == 0 {
+		return d
+	}
+	d.Actions, d.Restore, d.Permit = out, true, false
+	return phases.WithoutUnsafeStarts(d, x.rec.state, x.situation(), x.deps.Now())
 }
 
 func (x *runner) intend(a plan.Action, i record.Intent) bool {
@@ -105,6 +110,9 @@ func (x *runner) task(step plan.Step, a plan.Action, restore bool) execute.Task 
 func (x *runner) spawn(ctx context.Context, a plan.Action, t execute.Task) {
 	acting, running := x.begin(ctx, a.ID)
 	t.Report = func(p execute.Progress) { running.progress.Store(&p) }
+	if a.Kind == plan.Start {
+		t.Start = phases.PermitStart(x.rec.state, t.Step, a, x.situation(), x.deps.Now())
+	}
 	checkLock := x.lockCheck(phases.ActsUnconfirmed(x.rec.state))
 	go func() {
 		defer panics.Contain(ctx)

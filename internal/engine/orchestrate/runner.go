@@ -81,6 +81,7 @@ func (x *runner) decide(ctx context.Context) {
 		x.cancelPending()
 		x.inherited = x.inherited && x.rec.state.Section() == plan.HandoverSection
 		x.decision = x.restrain(phases.Fence(phases.Decide(x.rec.state, x.situation(), x.deps.Now()), x.rec.state, x.eval.lock, x.eval.Judgement))
+		x.decision = x.onlyStarts(x.decision)
 		if x.decision.Verb != phases.Open {
 			x.markRetry = markRetry{}
 		}

@@ -100,7 +100,7 @@ func (p Problem) askingForReplacement(in *Input, id int32) Problem {
 	p.Cause = "it is down, and its meta.properties or its properties file is missing"
 	if in.reverts() { // the node commands are rejected
 		if p.Action = checkVolumes + " If a disk was replaced, " + uncapitalize(joinManually(id)); gates.MayLead(in.Snapshot, id) {
-			p.Action = gates.EmptyLeaderAction
+			p.Action = gates.EmptyDiskAction(in.Snapshot, id)
 		}
 		return p
 	}
@@ -113,6 +113,10 @@ func emptiedBroker(in *Input, found []Problem) []Problem {
 	i := slices.IndexFunc(in.Inventory.Brokers, func(n cluster.Node) bool {
 		return emptied(in, n.ID) && (!reverting || gates.MayLead(in.Snapshot, n.ID))
 	})
+	held := i < 0 // no disk is known to be empty, but the start guard may have blocked the step
+	if held {
+		i = slices.IndexFunc(in.Inventory.Brokers, func(n cluster.Node) bool { return phases.HoldsStart(in.State, in.Snapshot, n.ID) })
+	}
 	gate, _ := in.Judgement.Verdict(gates.NotInISR)
 	if i < 0 || in.State.Member() != nil && gate.Result != gates.Fail {
 		return nil
@@ -120,7 +124,9 @@ func emptiedBroker(in *Input, found []Problem) []Problem {
 	n := in.Inventory.Brokers[i]
 	p := Problem{ID: "disk-empty", rank: halting, needsOperator: true, Nodes: []int32{n.ID}, Headline: fmt.Sprintf("Broker %d may have an empty disk.", n.ID)}.
 		askingForReplacement(in, n.ID)
-	if in.State.Member() != nil {
+	if held {
+		p.Cause, p.Action, p.Command = in.State.Blocked.Why, in.State.Blocked.ToDo, nil
+	} else if in.State.Member() != nil {
 		if !slices.ContainsFunc(found, func(other Problem) bool { return other.ID == PartitionsOffline }) {
 			return nil // the controller is about to take it out of the ISRs
 		}

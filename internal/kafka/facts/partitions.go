@@ -20,7 +20,7 @@ func (s *Snapshot) Partitions() Fact[[]Partition] {
 		return *s.partitions
 	}
 	if l, ok := s.Log.Get(); ok && l.Rules() {
-		return Known(l.partitions(), s.Log.Source(), s.Log.Begun())
+		return Known(l.Partitions(), s.Log.Source(), s.Log.Begun())
 	}
 	if md, ok := s.Metadata.Get(); ok {
 		return Known(md.Partitions, s.Metadata.Source(), s.Metadata.Begun())
@@ -34,8 +34,8 @@ func (s *Snapshot) KeepPartitions() {
 	s.partitions = &f
 }
 
-// partitions returns all partitions, sorted by topic and number.
-func (l Log) partitions() []Partition {
+// Partitions returns all partitions, sorted by topic and number.
+func (l Log) Partitions() []Partition {
 	total := 0
 	for _, topic := range l.Image.Topics {
 		total += len(topic.Partitions)

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/engine/execute"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/zksync"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
 
@@ -101,7 +102,9 @@ func (l *Life) bringBack(ctx context.Context) error {
 			if refused = execute.RequireMigrationFlag(n.Node, n.file.data); refused != nil {
 				return true
 			}
-			l.bringUp(n)
+			if refused = l.bringUp(gates.ControllerStart(), n); refused != nil {
+				return true
+			}
 		}
 		return c.quorumFull()
 	})

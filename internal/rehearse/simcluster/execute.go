@@ -11,6 +11,7 @@ import (
 	"migrator/internal/engine/execute"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
 )
@@ -173,14 +174,18 @@ func (l *Life) takeDown(t execute.Task, n *node, kill bool) (lost bool) {
 	return fate != Delivered
 }
 
-// bringUp sends a start command.
-func (l *Life) bringUp(n *node) {
+// bringUp sends a start command, if the guard allows it.
+func (l *Life) bringUp(p gates.StartPermit, n *node) error {
 	wasDown := n.proc == nil
+	if err := execute.GuardStart(p, n.Node, n.meta == nil, n.diskError()); wasDown && err != nil {
+		return err
+	}
 	n.startCommand(l.c)
 	if wasDown {
 		l.auditStart(n)
 		n.proc.flagless = n.proc.mode == cluster.KRaft && !n.flagRemoved.IsZero()
 	}
+	return nil
 }
 
 func (l *Life) stop(ctx context.Context, t execute.Task) (execute.Result, error) {
@@ -291,7 +296,7 @@ func (l *Life) start(ctx context.Context, t execute.Task) (execute.Result, error
 	err := l.within(func() error {
 		n, err := l.target(t)
 		if err == nil {
-			l.bringUp(n)
+			err = l.bringUp(t.Start, n)
 		}
 		return err
 	})

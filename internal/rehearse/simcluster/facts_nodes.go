@@ -43,6 +43,9 @@ func (n *node) keepCopy() {
 }
 
 func (n *node) metaFact(begun time.Time) facts.Fact[[]facts.MetaProperties] {
+	if err := n.diskError(); err != nil {
+		return facts.Unknown[[]facts.MetaProperties](err.Error(), "meta.properties", begun)
+	}
 	m := facts.MetaProperties{Dir: "/data/kafka"}
 	if n.Role == cluster.Controller {
 		m.Dir = "/data/meta"

@@ -49,6 +49,8 @@ type node struct {
 	logEnd    int64
 	metaLevel int16    // metadata.version it was formatted with
 	aside     []string // names that its folder was moved to
+
+	diskHidden bool // see HideDisk
 }
 
 // doom is how the next processes of a node die, each so long after its start.

@@ -38,6 +38,13 @@ func (l Log) Topic(name string) Log {
 	return l.appendRecord(nil, slices.Concat(kbin.AppendCompactString([]byte{1, 2, 0}, name), id[:16], []byte{0}))
 }
 
+// Partition appends partition 0 of a topic, with one broker as its only replica.
+func (l Log) Partition(topic string, broker int32) Log {
+	id, leader := sha256.Sum256([]byte(topic)), kbin.AppendInt32(nil, broker)
+	replicas, none, epochsAndTags := append([]byte{2}, leader...), []byte{1}, make([]byte, 9)
+	return l.appendRecord(nil, slices.Concat([]byte{1, 3, 0, 0, 0, 0, 0}, id[:16], replicas, replicas, none, none, leader, epochsAndTags))
+}
+
 // Voters appends the voter set of a dynamic quorum. Voter N listens on cN:9093.
 func (l Log) Voters(ids ...int32) Log {
 	b := kbin.AppendCompactArrayLen([]byte{0, 0}, len(ids))

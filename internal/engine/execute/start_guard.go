@@ -1,0 +1,94 @@
+package execute
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/remote"
+	"migrator/internal/remote/deliver"
+	"migrator/internal/remote/noderead"
+)
+
+// diskReadLimit allows for several commands, each of which may open its own connection.
+const diskReadLimit = 3 * lookLimit
+
+// errUnsafeStart means that the guard has withheld a start command.
+var errUnsafeStart = errors.New("its data may be missing")
+
+// GuardStart returns nil if a stopped node may start. emptied and unreadable are the result of
+// reading its log directories immediately before the start command.
+func GuardStart(p gates.StartPermit, n config.Node, emptied bool, unreadable error) error {
+	if p.Allows(emptied, unreadable == nil) {
+		return nil
+	}
+	why := "a log directory has no meta.properties. Mount its volumes, or follow the procedure for a lost disk"
+	if unreadable != nil {
+		why = fmt.Sprintf("its log directories cannot be read (%v). Make them readable, or check the data and start the node manually", unreadable)
+	}
+	err := fmt.Errorf("%s stays stopped because %w: %s", label(n), errUnsafeStart, why)
+	if n.Role == cluster.Broker { // a newer poll may show that no partition depends on it
+		return fmt.Errorf("%w: %w", ErrNotBegun, err)
+	}
+	return err
+}
+
+// sendStart is the only function that sends a start command. Each attempt is guarded, because a
+// host may return without its volumes. If lost is true, the command may have arrived.
+func sendStart(ctx context.Context, p gates.StartPermit, try tries, node remote.Node, n config.Node, argv []string) (lost bool, err error) {
+	err = try(ctx, func() error {
+		if err := deliver.CheckRestart(ctx, node, n); err != nil {
+			return err
+		}
+		if err := checkData(ctx, p, node, n); err != nil {
+			return err
+		}
+		err := command(ctx, node, n, string(plan.Start), argv)
+		if lost = errors.Is(err, remote.ErrLost); lost {
+			return nil
+		}
+		return err
+	})
+	return lost, err
+}
+
+// checkData reads a node's log directories and applies the guard.
+func checkData(ctx context.Context, p gates.StartPermit, node remote.Node, n config.Node) error {
+	if emptied, err := readEmptied(ctx, node, n); err == nil && p.Allows(emptied, true) {
+		return nil
+	}
+	// The directories count as unreadable only on a host that responds. Otherwise, the host could
+	// return between the failed read and the command.
+	switch running, _, err := looked(ctx, n, node); {
+	case wayBroke(err):
+		return err
+	case err == nil && running: // the command only removes the stop mark of a pod
+		return nil
+	}
+	emptied, err := readEmptied(ctx, node, n)
+	return GuardStart(p, n, emptied, err)
+}
+
+// readEmptied reports whether a log directory has no meta.properties.
+func readEmptied(ctx context.Context, node remote.Node, n config.Node) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, diskReadLimit)
+	defer cancel()
+	dirs := n.LogDirs
+	if len(dirs) == 0 {
+		file, err := node.ReadFile(ctx, n.Properties)
+		if err != nil {
+			return false, err
+		}
+		if dirs, err = configgen.LogDirs(file); err != nil {
+			return false, err
+		}
+	}
+	metas, err := noderead.MetaProperties(ctx, node, dirs)
+	return slices.ContainsFunc(metas, func(m noderead.Meta) bool { return !m.Exists }), err
+}
