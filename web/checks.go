@@ -17,6 +17,8 @@ type ChecksPage struct {
 	Accepted []Gate // overridden by an operator
 	Passing  []Gate
 	Ahead    []Ahead
+
+	Overrides []status.Override
 }
 
 // Hold is a problem and the gates that report it.
@@ -36,7 +38,7 @@ type Ahead struct {
 // NewChecksPage groups the gates into those that block now, those that pass, and those that are
 // required later.
 func NewChecksPage(s status.Status, notice *Notice, now time.Time) ChecksPage {
-	out := ChecksPage{Still: newSubpage(s, "/checks", notice, now)}
+	out := ChecksPage{Still: newSubpage(s, "/checks", notice, now), Overrides: s.Overrides}
 	listed := map[string]bool{}
 	for _, c := range s.Problems {
 		h := Hold{Problem: c, Nodes: nodeLinks(s, c.Nodes)}

@@ -240,7 +240,7 @@ func commands(s status.Status) Commands {
 	c.CanRetry = s.RunStatus == status.Blocked && (s.Blocked == nil || !s.Blocked.Journal &&
 		!slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == s.Blocked.Gate && g.Verdict == "fail" })) // it would block again
 	c.CanWithdraw, c.WithdrawWhat = s.Approvals.Pending(), "Withdraw the first approval"
-	if !c.CanWithdraw && s.Scheduled != nil {
+	if s.Scheduled != nil {
 		c.CanWithdraw, c.WithdrawWhat = true, "Cancel the scheduled plan"
 	}
 	if s.Approvals.Pending() && s.Approvals.Revert {

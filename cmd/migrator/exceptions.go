@@ -14,7 +14,10 @@ func newOverrideCommand() *cobra.Command {
 		Use:   "override [NAME] --gate GATE --reason TEXT",
 		Short: "override a failing availability gate",
 		Long: `override applies to exactly the partitions, nodes or findings that the gate reports now. A
-safety gate cannot be overridden. The command approves no plan.`,
+safety gate cannot be overridden. The command approves no plan, and silences no alert.
+
+The override of a temporary condition ends with its fault or its plan. "migrator gate list"
+shows each override with its scope.`,
 		Example: `  migrator gate override payments --gate isr-full --reason "topic scratch is unused"`,
 	}
 	gate, reason := cmd.Flags().String("gate", "", "name of the gate"), reasonFlag(cmd)

@@ -1,10 +1,14 @@
 package main
 
 import (
+	"errors"
+	"io"
+
 	"github.com/spf13/cobra"
 
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/schedule"
 	"migrator/internal/server/client"
 )
 
@@ -12,7 +16,7 @@ func newGateListCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:     "list [NAME]",
-		Short:   "show the gates that are being evaluated, with their evidence",
+		Short:   "show the gates that are being evaluated, with their evidence, and all overrides",
 		Example: "  migrator gate list payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
@@ -21,7 +25,7 @@ func newGateListCommand() *cobra.Command {
 				return err
 			}
 			if asJSON {
-				return printJSON(cmd.OutOrStdout(), map[string][]status.Gate{"gates": s.Gates})
+				return printJSON(cmd.OutOrStdout(), gateListDoc{s.Gates, s.Overrides})
 			}
 			rows := [][]string{{"GATE", "KIND", "VERDICT", "EVIDENCE"}}
 			for _, g := range s.Gates {
@@ -35,10 +39,26 @@ func newGateListCommand() *cobra.Command {
 				}
 				rows = append(rows, []string{g.Name, g.Kind, g.Verdict, sanitize.Line(g.Evidence)})
 			}
-			return printTable(cmd.OutOrStdout(), rows)
+			return errors.Join(printTable(cmd.OutOrStdout(), rows), printOverrides(cmd.OutOrStdout(), s))
 		}),
 	}
 	serverFlag(cmd)
 	jsonFlag(cmd, &asJSON)
 	return cmd
+}
+
+type gateListDoc struct {
+	Gates     []status.Gate     `json:"gates"`
+	Overrides []status.Override `json:"overrides,omitempty"`
+}
+
+func printOverrides(w io.Writer, s status.Status) error {
+	if len(s.Overrides) == 0 {
+		return nil
+	}
+	rows := [][]string{{"OVERRIDE", "SCOPE", "BY", "SINCE", "REASON"}}
+	for _, o := range s.Overrides {
+		rows = append(rows, []string{o.Gate, o.Scope(), sanitize.Line(o.By), schedule.Clock(o.At), sanitize.Line(o.Reason)})
+	}
+	return errors.Join(printText(w, "\n"), printTable(w, rows), printText(w, "To end an override, run `migrator migration withdraw "+s.Name+" --gate GATE`.\n"))
 }

@@ -130,6 +130,8 @@ func entryText(b record.Body) string {
 		return b.Blocked.What
 	case b.Condition != nil:
 		return b.Condition.ID + ": " + b.Condition.Headline
+	case b.OverrideEnded != nil:
+		return timeline.DescribeOverrideEnd(*b.OverrideEnded)
 	case b.Accepted != nil:
 		return fmt.Sprintf("gate %s for %s: %s", b.Accepted.Gate, strings.Join(b.Accepted.Subjects, ", "), b.Accepted.Reason)
 	case b.Soak != nil && b.Soak.Interruption != "":

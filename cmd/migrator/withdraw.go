@@ -7,19 +7,27 @@ import (
 )
 
 func newWithdrawCommand() *cobra.Command {
+	var gate string
 	cmd := &cobra.Command{
 		Use:   "withdraw [NAME]",
-		Short: "cancel a scheduled plan, or a first approval that is waiting for a second one",
-		Long: `withdraw cancels a scheduled plan, or a drill that is waiting for a change window.
+		Short: "cancel a scheduled plan, a first approval or an override",
+		Long: `withdraw cancels the first of these that exists: a scheduled plan, the first of two
+approvals, or a drill that is waiting for a change window. It never starts anything: a plan
+that a pending revert was holding stays paused until you resume it. Withdrawing a first
+approval requires the approver role.
 
-With approvals: 2, it cancels the first approval of a revert or of an irreversible plan,
-which requires the approver role. A migration that a pending revert was holding then continues.`,
-		Example: "  migrator migration withdraw payments",
-		Args:    cobra.MaximumNArgs(1),
+With --gate, it ends the overrides of that gate instead.`,
+		Example: `  migrator migration withdraw payments
+  migrator migration withdraw payments --gate isr-full`,
+		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return give(cmd, args, (*client.Client).Withdraw, client.Command{})
+			if cmd.Flags().Changed("gate") && gate == "" {
+				return usageWithExample(cmd, "--gate is empty")
+			}
+			return give(cmd, args, (*client.Client).Withdraw, client.Command{Accept: gate})
 		},
 	}
 	serverFlag(cmd)
+	cmd.Flags().StringVar(&gate, "gate", "", "end the overrides of this gate")
 	return cmd
 }

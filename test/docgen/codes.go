@@ -48,6 +48,9 @@ func Gates() string {
 		p.paragraph(g.Title + " (" + g.Code + ", " + string(g.Kind) + ")")
 		p.paragraph("If it fails: " + gates.Remedy(g.Name))
 		p.paragraph(describeGateUsage(g.Name))
+		if g.Kind == gates.Availability {
+			p.paragraph("An override applies " + gates.OverrideLifetime(g.Name) + ".")
+		}
 	}
 	return p.String()
 }

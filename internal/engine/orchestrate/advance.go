@@ -5,15 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
-	"migrator/internal/phases/gates"
 	"migrator/internal/phases/planner"
-	"migrator/internal/phases/record"
 )
 
 // wait responds to a request immediately if possible, and otherwise queues it for the next
@@ -23,7 +20,7 @@ func (c *commander) wait(r request) {
 		c.answer(r, err)
 		return
 	}
-	c.pending = append(c.pending, waiting{r, c.deps.Now()})
+	c.pending = append(c.pending, waiting{request: r, since: c.deps.Now()})
 	c.poll.effect()    // poll every host, because the operator approves the current state
 	c.poll.soon = true // a revert needs more facts than a regular poll collects
 }
@@ -36,7 +33,7 @@ func (c *commander) handleImmediately(r request) (error, bool) {
 	if r.Confirm != "" && r.Confirm != c.cfg.Name {
 		return refuse("wrong-name", 3, "the confirmation %q does not match the migration name %q; nothing was started", r.Confirm, c.cfg.Name), true
 	}
-	if err := cmp.Or(c.refuseForward(r), c.refuseFleetApproval(r)); err != nil {
+	if err := cmp.Or(r.checkFields(), c.refuseForward(r), c.refuseFleetApproval(r)); err != nil {
 		return err, true
 	}
 	if !r.At.IsZero() && (r.Verb != Advance || r.Digest == "" || c.rec.state.Run != nil) {
@@ -55,22 +52,22 @@ func (c *commander) handleImmediately(r request) (error, bool) {
 	if run == nil {
 		return nil, false
 	}
-	if r.Verb == Revert || r.Verb == Node {
-		if r.Digest != "" && r.Digest == run.Plan.Digest {
-			return c.liftHolds(r), true
-		}
+	switch {
+	case r.Accept != "":
 		return nil, false
-	}
-	if r.Verb == Drill {
+	case r.approves(run.Plan):
+		return c.liftHolds(r), true
+	case r.Verb == Revert, r.Verb == Node:
+		return nil, false
+	case r.Verb == Drill:
 		return refuse("plan-runs", 3, "the plan %s is running and performs its own drills", run.Plan.Goal()), true
 	}
-	if r.Digest == run.Plan.Digest {
-		return c.liftHolds(r), true
-	}
-	if r.Accept != "" {
-		return nil, false
-	}
-	return refuse("plan-runs", 3, "the plan %s (digest %s) is running: %s", run.Plan.Goal(), short(run.Plan.Digest), c.run.decision.Why), true
+	return c.refuseWhileRunning(), true
+}
+
+func (c *commander) refuseWhileRunning() error {
+	p := c.rec.state.Run.Plan
+	return refuse("plan-runs", 3, "the plan %s (digest %s) is running: %s", p.Called(), short(p.Digest), c.run.decision.Why)
 }
 
 func (c *commander) describeOffer() string {
@@ -92,7 +89,7 @@ func (c *commander) answerPending() bool {
 			left = append(left, w)
 			continue
 		}
-		err, again := c.handleWithSnapshot(w)
+		err, again := c.handleWithSnapshot(&w)
 		if again && c.deps.Now().Sub(w.since) < settleTimeout(c.cfg.Gates.PollInterval, c.cfg.Gates.GoodPolls) {
 			left = append(left, w)
 			continue
@@ -113,89 +110,92 @@ func settleTimeout(poll time.Duration, good int) time.Duration {
 
 // handleWithSnapshot executes a command against a snapshot that was taken after the command
 // arrived. again requests a retry, for example if the gates pass but need more good polls.
-func (c *commander) handleWithSnapshot(w waiting) (err error, again bool) {
+func (c *commander) handleWithSnapshot(w *waiting) (err error, again bool) {
 	if err := c.refuseWithoutLock(w.Verb); err != nil {
 		return err, false
 	}
 	if err := cmp.Or(c.refuseForward(w.request), c.refuseFleetApproval(w.request)); err != nil { // the state has changed while this command waited
 		return err, false
 	}
-	if w.Verb == Repair {
-		return c.approveRepair(w)
-	}
-	if w.Verb == Abandon || c.skipsRunning(w.request) {
+	switch {
+	case w.Verb == Repair:
+		return c.approveRepair(*w)
+	case w.Verb == Abandon, c.skipsRunning(w.request):
 		return c.abandon(w.request), false
-	}
-	if w.Skip != "" { // the plan has ended while this command waited
-		return c.skip(w.request), false
-	}
-	if w.Accept != "" {
-		if err := c.accept(w.request); err != nil {
-			return err, false
-		}
-		if w.Digest == "" {
-			return nil, false
-		}
-		c.eval.judge()
-		c.run.decision = phases.Decide(c.rec.state, c.run.situation(), c.deps.Now())
-	}
-	if w.Verb == Retry {
+	case w.Verb == Retry:
 		return c.retry(w.request), false
-	}
-	if w.Verb == Node {
+	case w.Verb == Node:
 		return c.changeMember(w.request), false
-	}
-	if w.Verb == Drill {
+	case w.Verb == Drill:
 		return c.startDrill(w.request), false
-	}
-	if w.Verb == Revert {
-		if !c.eval.keptRead() {
-			return refuse("no-way-back", 3, "rejected: timed out while reading the backups of the brokers' properties files"), true
-		}
+	case w.Verb == Revert && !c.eval.keptRead():
+		return refuse("no-way-back", 3, "rejected: timed out while reading the backups of the brokers' properties files"), true
+	case w.Verb == Revert:
 		return c.startRevert(w.request)
+	case w.Skip != "": // the plan has ended while this command waited
+		return c.skip(w.request), false
+	case w.Accept != "":
+		return c.override(w)
 	}
-	if c.rec.state.Run != nil {
-		if c.rec.state.Run.Plan.Digest == w.Digest {
-			return nil, false
+	approved, err, again := c.checkApproval(w.request)
+	if err != nil {
+		return err, again
+	}
+	return c.recordApproval(w.request, approved), false
+}
+
+// approval is the result of a successful validation.
+type approval struct {
+	built    *planner.Built // nil if the plan is already running
+	notAfter time.Time
+}
+
+// checkApproval validates the approval of a forward plan. It has no effect.
+func (c *commander) checkApproval(r request) (a approval, err error, again bool) {
+	if run := c.rec.state.Run; run != nil {
+		if !r.approves(run.Plan) || !r.At.IsZero() {
+			return a, c.refuseWhileRunning(), false
 		}
-		return refuse("plan-runs", 3, "the plan %s is running", c.rec.state.Run.Plan.Goal()), false
+		return a, nil, false
 	}
 	if d := c.decideWithoutHolds(); d.Verb != phases.Ask {
 		settling := d.Verb == phases.Wait && c.eval.isSettling()
-		return refuse("gates", 3, "rejected: %s", cmp.Or(d.Why, "no plan is ready for approval; check the status and try again")), settling
+		return a, refuse("gates", 3, "rejected: %s", cmp.Or(d.Why, "no plan is ready for approval; check the status and try again")), settling
 	}
-	p := c.eval.offer.built.Plan
-	spec, _ := catalog.Named(p.Called())
-	if err := c.requireApprover(w.request, spec.Confirm); err != nil {
-		return err, false
+	a.built = c.eval.offer.built
+	p := a.built.Plan
+	irreversible := catalog.Irreversible(p.Called())
+	if err := c.requireApprover(r, irreversible); err != nil {
+		return a, err, false
 	}
 	switch {
-	case w.Digest != p.Digest:
-		return refuse("stale-digest", 4, "digest %s is outdated: plan %s now has digest %s; review the plan again", short(w.Digest), p.Goal(), p.Digest), false
-	case spec.Confirm && w.Confirm != c.cfg.Name:
-		return refuse("confirm", 3, p.Called()+" cannot be reverted: confirm it with the name of the migration (--confirm %s)", c.cfg.Name), false
+	case r.Digest != p.Digest:
+		return a, refuse("stale-digest", 4, "digest %s is outdated: plan %s now has digest %s; review the plan again", short(r.Digest), p.Goal(), p.Digest), false
+	case irreversible && r.Confirm != c.cfg.Name:
+		return a, refuse("confirm", 3, p.Called()+" cannot be reverted: confirm it with the name of the migration (--confirm %s)", c.cfg.Name), false
 	}
-	notAfter, err := c.checkStart(w.request, p)
-	if err != nil {
-		return err, false
+	if a.notAfter, err = c.checkStart(r, p); err != nil || !irreversible {
+		return a, err, false
 	}
-	if spec.Confirm {
-		if err := c.checkTwoApprovers(w.request, p); err != nil {
-			return err, false
+	return a, c.checkTwoApprovers(r, p), false
+}
+
+func (c *commander) recordApproval(r request, a approval) error {
+	if a.built == nil {
+		return c.liftHolds(r)
+	}
+	if p := a.built.Plan; catalog.Irreversible(p.Called()) {
+		if needsSecond, err := c.recordFirstApproval(r, p); needsSecond || err != nil {
+			return err
 		}
-		if needsSecond, err := c.recordFirstApproval(w.request, p); needsSecond || err != nil {
-			return err, false
-		}
 	}
-	return c.startOrSchedule(w.request, c.eval.offer.built, notAfter), false
+	return c.startOrSchedule(r, a.built, a.notAfter)
 }
 
 // decideWithoutHolds returns the decision without the pause or block that an approval lifts.
 // Conditions that follow from the facts still apply.
 func (c *commander) decideWithoutHolds() phases.Decision {
-	if !c.rec.state.Paused && c.rec.state.Blocked == nil && c.run.hold == nil {
-		return c.run.decision
-	}
+	c.eval.judge() // an earlier command of this turn may have changed the state
 	s := c.rec.state
 	s.Paused, s.Blocked = false, nil
 	return phases.Decide(s, c.run.situation(), c.deps.Now())
@@ -208,28 +208,6 @@ func (e *evaluator) isSettling() bool {
 		return e.Judgement.Set(phases.DoneKey(e.rec.state.Phase)).Passing
 	}
 	return e.Judgement.Set(phases.EnterKey(next.Name)).Passing || e.Judgement.Set(phases.DoneKey(e.rec.state.Phase)).Passing
-}
-
-// accept records an operator's override of an availability gate, limited to the subjects that are
-// failing now.
-func (c *commander) accept(r request) error {
-	if n, ok := c.eval.nodeNamed(r.Accept); ok {
-		return c.acceptLost(r, n)
-	}
-	v, ok := c.eval.Judgement.Verdict(r.Accept)
-	switch {
-	case !ok:
-		return refuse("no-gate", 3, "%q is neither a gate that is being evaluated now nor a broker of %s", r.Accept, c.cfg.Name)
-	case v.Kind != gates.Availability:
-		return refuse("safety-gate", 3, "gate %s is a safety gate and cannot be overridden: %s", r.Accept, v.Evidence)
-	case v.Result != gates.Fail:
-		return refuse("not-failing", 3, "gate %s is not failing: %s", r.Accept, v.Evidence)
-	case len(v.Subjects) == 0:
-		return refuse("safety-gate", 3, "this failure of gate %s cannot be overridden: %s", r.Accept, v.Evidence)
-	case strings.TrimSpace(r.Reason) == "":
-		return refuse("no-reason", 2, "overriding a gate requires --reason")
-	}
-	return c.note(r, record.KindAccepted, record.Body{Accepted: &record.Accepted{Gate: r.Accept, Subjects: v.Subjects, Reason: r.Reason, Lost: c.eval.goneOf(v.Subjects)}})
 }
 
 // startDrill runs an additional drill while the cluster is idle in dual-write.

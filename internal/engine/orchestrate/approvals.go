@@ -34,14 +34,11 @@ func (c *commander) recordFirstApproval(r request, p plan.Plan) (bool, error) {
 	return true, c.note(r, record.KindAgreed, record.Body{Agreed: &record.Agreed{Plan: p.Called(), Phase: p.Phase, Revert: p.Revert, Digest: p.Digest}})
 }
 
-// expireApproval cancels the first approval of a plan that has changed since.
+// expireApproval cancels the first approval of a forward plan that has changed since. That of a
+// revert keeps holding the migration until it is withdrawn or replaced.
 func (j *recorder) expireApproval(p plan.Plan) bool {
 	first := j.state.Agreed
 	if first == nil || first.Revert != p.Revert || first.Phase != p.Phase || first.Digest == p.Digest {
-		return false
-	}
-	// The expiry of a revert approval must not let the migration move forward.
-	if j.state.HeldForRevert() && (!j.state.Paused || j.state.FleetPause) && !j.state.Finished && !j.append(record.KindPaused, service, record.Body{}) {
 		return false
 	}
 	return j.append(record.KindLapsed, service, record.Body{Lapsed: &record.Lapsed{Digest: first.Digest, Now: p.Digest}})

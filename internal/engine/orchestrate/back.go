@@ -48,13 +48,12 @@ func (c *commander) turnBack(r request, built planner.Built, choice revert.Choic
 		return refuse("nothing-to-do", 3, "a revert to %s has nothing to do: %s", r.To, choice.Why)
 	}
 	p := built.Plan
-	c.rec.expireApproval(p)
 	shown := status.Planned(p, true)
 	switch {
 	case r.Digest == "":
 		return &Refusal{Code: "no-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("the revert to %s (route %s) has digest %s: include it in the approval", r.To, choice.Route, p.Digest)}
 	case r.Digest != p.Digest:
-		return &Refusal{Code: "stale-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("digest %s is outdated: the revert to %s now has digest %s; review it again", short(r.Digest), r.To, p.Digest)}
+		return &Refusal{Code: "stale-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("digest %s is outdated, or belongs to another plan: the revert to %s now has digest %s; review it again", short(r.Digest), r.To, p.Digest)}
 	case c.requireApprover(r, true) != nil:
 		return c.requireApprover(r, true)
 	case r.Confirm != c.cfg.Name:

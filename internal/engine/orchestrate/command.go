@@ -89,6 +89,8 @@ type request struct {
 type waiting struct {
 	request
 	since time.Time
+	// memory counts the good polls of an approval whose override is not journaled yet.
+	memory *gates.Memory
 }
 
 // Do gives a command to the machine and waits for its answer.

@@ -77,6 +77,7 @@ func (m *Machine) take(s facts.Snapshot) {
 	m.eval.see(s, now)
 	m.rec.recordObservations(m.eval.Snapshot)
 	m.eval.judge()
+	m.run.expireOverrides()
 	m.rec.account(m.eval.Snapshot, m.eval.Judgement, m.eval.pollGap(), now)
 	m.monitor = m.monitor.Observe(m.statusInput(), m.eval.memory)
 	m.run.watchSchedule(m.monitor)

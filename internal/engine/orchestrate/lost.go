@@ -1,7 +1,6 @@
 package orchestrate
 
 import (
-	"slices"
 	"strings"
 
 	"migrator/internal/kafka/cluster"
@@ -12,37 +11,25 @@ import (
 // maxPartitions bounds how many partitions of a lost broker the journal names.
 const maxPartitions = 1000
 
-// acceptLost records a person's word that a broker is lost. The facts must show
+// acceptLost returns the entry for a person's word that a broker is lost. The facts must show
 // it gone: a broker that only hangs would come back in a mode nobody plans for.
-func (c *commander) acceptLost(r request, n cluster.Node) error {
+func (c *commander) acceptLost(r request, n cluster.Node) (*record.Accepted, error) {
 	switch gone, why := gates.Gone(c.eval.Snapshot, n); {
 	case c.rec.state.Lost[n.ID]:
-		return nil
+		return nil, nil
 	case n.Role != cluster.Broker:
-		return refuse("not-a-broker", 3, "controller %d cannot be accepted as lost, because the quorum needs it: bring it back or replace it", n.ID)
+		return nil, refuse("not-a-broker", 3, "controller %d cannot be accepted as lost, because the quorum needs it: bring it back or replace it", n.ID)
 	case strings.TrimSpace(r.Reason) == "":
-		return refuse("no-reason", 2, "accepting a broker as lost requires --reason")
+		return nil, refuse("no-reason", 2, "accepting a broker as lost requires --reason")
 	case len(c.run.busy) > 0:
-		return refuse("in-the-middle", 3, "nodes are restarting (%s): repeat the command when they are back", strings.Join(c.run.busyNames(), ", "))
+		return nil, refuse("in-the-middle", 3, "nodes are restarting (%s): repeat the command when they are back", strings.Join(c.run.busyNames(), ", "))
 	case !gone:
-		return refuse("not-lost", 3, "rejected: %s", why)
+		return nil, refuse("not-lost", 3, "rejected: %s", why)
 	}
 	md, _ := c.eval.Snapshot.Metadata.Get()
 	subjects := append([]string{n.Name()}, gates.OnBroker(md, n.ID)...)
-	return c.note(r, record.KindAccepted, record.Body{Accepted: &record.Accepted{Gate: gates.NoOtherDown,
-		Subjects: subjects[:min(len(subjects), maxPartitions)], Reason: r.Reason, Lost: []int32{n.ID}}})
-}
-
-// goneOf are the brokers among a gate's subjects that are gone for all that can
-// be seen: accepting them by the gate's name is accepting them as lost.
-func (e *evaluator) goneOf(subjects []string) []int32 {
-	var ids []int32
-	for _, n := range e.cfg.Inventory().Brokers {
-		if gone, _ := gates.Gone(e.Snapshot, n); gone && slices.Contains(subjects, n.Name()) {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
+	return &record.Accepted{Gate: gates.NoOtherDown,
+		Subjects: subjects[:min(len(subjects), maxPartitions)], Reason: r.Reason, Lost: []int32{n.ID}}, nil
 }
 
 // nodeNamed finds the node that `--accept broker-3` names, or "broker 3".

@@ -66,13 +66,17 @@ func TestPendingRevert_HoldsARollUntilItIsWithdrawn(t *testing.T) {
 			t.Fatal(err)
 		}
 		_ = requireRefusal(t, doAsApprover(t, tr.run, "bob", withdraw), "nothing-pending")
+		if moved, s := tr.await(time.Minute, func(s status.Status) bool { return s.RunStatus != status.Paused }); moved {
+			t.Fatalf("withdraw let the plan continue: %s", s.Detail)
+		}
+		tr.do(orchestrate.Command{Verb: orchestrate.Resume})
 		if ok, s := tr.await(time.Hour, isOffered("finalize")); !ok {
 			t.Errorf("the migration did not continue: %s", s.Detail)
 		}
 	})
 }
 
-func TestPendingRevert_PausesTheMigrationWhenItLapses(t *testing.T) {
+func TestPendingRevert_AChangedPlanNeedsTwoNewApprovals(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tr := &upgradeFixture{t: t, c: simcluster.New(simcluster.Options{Seed: 1}), s: simcluster.NewStore()}
 		tr.start(withTwoApprovals)
@@ -81,8 +85,14 @@ func TestPendingRevert_PausesTheMigrationWhenItLapses(t *testing.T) {
 		revert := requestRevert(t, tr.run, cluster.Load)
 		tr.end()
 		tr.start(func(m *config.Migration) { withTwoApprovals(m); m.Gates.StepTimeout *= 2 }) // the digest covers it
-		_ = requireRefusal(t, doAsApprover(t, tr.run, "bob", revert), "stale-digest")
-		if s := tr.m.Status(); s.RunStatus != status.Paused || s.Approvals.Pending() {
+		revert.Digest = requireRefusal(t, doAsApprover(t, tr.run, "bob", revert), "stale-digest").Plan.Digest
+		if s := tr.m.Status(); s.Plan != nil || !s.Approvals.By("ann") {
+			t.Errorf("the rejected command released the migration: %s", s.Detail)
+		}
+		if err := doAsApprover(t, tr.run, "bob", revert); err != nil {
+			t.Fatal(err)
+		}
+		if s := tr.m.Status(); s.RunStatus == status.Reverting || !s.Approvals.By("bob") {
 			t.Errorf("%s, approvals %+v", s.RunStatus, s.Approvals)
 		}
 	})

@@ -42,7 +42,7 @@ func (c *commander) retrySeeing(r request) {
 		c.answer(r, c.retry(r))
 		return
 	}
-	c.pending = append(c.pending, waiting{r, c.deps.Now()})
+	c.pending = append(c.pending, waiting{request: r, since: c.deps.Now()})
 	c.poll.look()
 }
 

@@ -12,20 +12,37 @@ func (c *commander) refuseForward(r request) error {
 		c.rec.state.Agreed.By, c.cfg.Name, c.rec.state.Agreed.Target())
 }
 
-// withdraw cancels the first of two approvals, a drill that waits, or a scheduled plan.
+// withdraw cancels one decision. A scheduled plan comes first, because a pending revert or a
+// waiting drill may be all that keeps it from starting.
 func (c *commander) withdraw(r request) error {
 	switch s := c.rec.state; {
-	case s.Agreed != nil:
-	case c.run.hold != nil && s.Run != nil && s.Run.Plan.Called() == "drill" && len(s.Run.OpenedAtOf) == 0:
-		p := s.Run.Plan
-		return c.note(r, record.KindPlanVoid, record.Body{Plan: &record.PlanRef{Phase: p.Phase, Digest: p.Digest, Why: "the drill was withdrawn", Abandoned: true}})
+	case r.Accept != "":
+		return c.withdrawOverride(r)
 	case s.Scheduled != nil:
 		return c.note(r, record.KindUnscheduled, record.Body{Unscheduled: &record.Unscheduled{Plan: s.Scheduled.Plan, Digest: s.Scheduled.Digest}})
+	case s.Agreed != nil:
+		return c.withdrawFirstApproval(r)
+	case c.run.hold != nil && drillHasNotBegun(s):
+		p := s.Run.Plan
+		return c.note(r, record.KindPlanVoid, record.Body{Plan: &record.PlanRef{Phase: p.Phase, Digest: p.Digest, Why: "the drill was withdrawn", Abandoned: true}})
 	default:
 		return refuse("nothing-pending", 3, "no approval is pending")
 	}
+}
+
+func drillHasNotBegun(s record.State) bool {
+	return s.Run != nil && s.Run.Plan.Called() == "drill" && len(s.Run.OpenedAtOf) == 0
+}
+
+func (c *commander) withdrawFirstApproval(r request) error {
 	if err := c.requireApprover(r, true); err != nil {
 		return err
+	}
+	// The pause is journaled first, so that a crash cannot release the plan that the revert holds.
+	if s := c.rec.state; s.HeldForRevert() && s.Run != nil {
+		if err := c.pause(r); err != nil {
+			return err
+		}
 	}
 	return c.note(r, record.KindLapsed, record.Body{Lapsed: &record.Lapsed{Digest: c.rec.state.Agreed.Digest}})
 }

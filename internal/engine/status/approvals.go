@@ -113,6 +113,9 @@ func (s *Status) describeApprovals(in Input) {
 		}
 		t.Problem, t.Headline, t.Why = "", "The revert to "+plan.Goal(a.Plan, a.Phase)+" needs a second approval.", why
 		t.ToDo, t.Act = "Review the revert, then approve it, or cancel it with `migrator migration withdraw "+s.Name+"`.", act("revert", "Review the revert", command)
+		if scheduled := in.State.Scheduled; scheduled != nil {
+			t.ToDo = "Review the revert, then approve it. `migrator migration withdraw " + s.Name + "` cancels the scheduled plan " + scheduled.Plan + ", and a second run cancels the revert."
+		}
 	case t.Problem != "" && !t.DiscouragesApproval():
 	case t.Problem == "" && a.Pending() && s.RunStatus == NeedsApproval && t.State == StoryYourTurn:
 		t.Headline, t.Why = "The plan "+a.Plan+" needs a second approval. It cannot be reverted.", a.Text()

@@ -52,20 +52,14 @@ func findPartitions(in *Input, affected func(*facts.Partition) bool) ([]subject,
 	return out, true
 }
 
-// expectedImpact returns a predicate for partition states that an operator has accepted.
+// expectedImpact returns a predicate for partition states that the approved plan or a lost broker
+// explains. An override lets a step continue, but clients still have the outage.
 func expectedImpact(in *Input) func(*facts.Partition) bool {
 	agreed := map[string]bool{}
 	step, stepping := activeStep(in)
 	if stepping {
 		for _, name := range step.Impact {
 			agreed[name] = true
-		}
-	}
-	for _, a := range in.State.Accepted {
-		if a.Gate == gates.NoOffline || stepping && len(step.Batch) > 0 {
-			for _, name := range a.Subjects {
-				agreed[name] = true
-			}
 		}
 	}
 	deleting, _ := in.Snapshot.Deleting.Get()

@@ -22,7 +22,7 @@ func frozenISRRemedy(in *Input) (button *Act, action string) {
 	if v, _ := in.Judgement.Verdict(gates.ISRWithout); v.Result == gates.Fail && v.FrozenISRs {
 		button = overrideAct(in.Name, gates.ISRWithout)
 		return button, "Override the gate " + gates.ISRWithout + "; waiting does not help: `" + button.CLI +
-			"`. Expect an outage: from the next restart until the plan has restarted their leaders, these partitions reject writes or are offline."
+			"`. Expect an outage and its alert: from the next restart until the plan has restarted their leaders, these partitions reject writes or are offline."
 	}
 	for _, v := range in.Judgement.Verdicts {
 		if v.Result == gates.Fail && len(v.FrozenLeaders) > 0 && matters(*in, v) {

@@ -61,6 +61,7 @@ type Status struct {
 	Step          *StepView         `json:"step"`   // the open one
 	Manual        []Errand          `json:"manual"` // what a person is to do in the open step
 	Gates         []Gate            `json:"gates"`
+	Overrides     []Override        `json:"overrides,omitempty"`
 	Nodes         []Node            `json:"nodes"`
 	ZooKeeper     []ZooKeeperServer `json:"zookeeper,omitempty"` // while the migration needs it
 	Partitions    *int              `json:"partitions,omitempty"`

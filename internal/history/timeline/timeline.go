@@ -145,6 +145,8 @@ func (t *builder) addNotice(e record.Event) {
 		t.addEvent(e, Said, "", "resumed")
 	case record.KindAccepted:
 		t.addEvent(e, Said, b.Accepted.Reason, "%s", describeAccepted(*b.Accepted))
+	case record.KindOverrideEnded:
+		t.addEvent(e, Said, "", "%s", DescribeOverrideEnd(*b.OverrideEnded))
 	case record.KindRelisted:
 		t.addEvent(e, Said, "", "the properties file of node %d lists the new controllers", b.Relisted.Node)
 	case record.KindReturned:
@@ -244,6 +246,14 @@ func describeAccepted(a record.Accepted) string {
 	}
 	info, _ := gates.Describe(a.Gate)
 	return fmt.Sprintf("overrode a gate for %s: %s", humanize.List(a.Subjects, maxListedSubjects), cmp.Or(info.Fault, a.Gate))
+}
+
+// DescribeOverrideEnd says which override has ended, and why.
+func DescribeOverrideEnd(o record.OverrideEnded) string {
+	if o.Withdrawn() {
+		return "withdrew the override of the gate " + o.Gate
+	}
+	return fmt.Sprintf("the override of the gate %s has ended for %s, because the fault has ended or changed", o.Gate, humanize.List(o.Subjects, maxListedSubjects))
 }
 
 // maxListedSubjects is the number of subjects that one line lists by name.

@@ -144,6 +144,12 @@ func Named(name string) (Plan, bool) {
 	return plans[i], true
 }
 
+// Irreversible reports whether the named plan goes forward and cannot be reverted.
+func Irreversible(name string) bool {
+	p, _ := Named(name)
+	return p.Confirm && !p.Reverts()
+}
+
 // concat returns a new, clipped slice, so that appending to one plan's gates cannot overwrite
 // another's.
 func concat(base []string, more ...string) []string { return slices.Clip(slices.Concat(base, more)) }

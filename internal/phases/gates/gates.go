@@ -200,6 +200,12 @@ type View struct {
 type Acceptance struct {
 	Gate     string
 	Subjects []string
+	// OutOfSync are the brokers that were missing from the ISRs of those partitions.
+	OutOfSync []int32
+
+	Seq        uint64 // of its journal entry
+	At         time.Time
+	By, Reason string
 }
 
 // Set is a group of gates that together allow one thing.

@@ -63,13 +63,9 @@ func (s *State) apply(e Event) error {
 		s.Paused, s.UnpausedAt = false, e.Time
 		return nil
 	case KindAccepted:
-		return with(e.Body.Accepted, func(a Accepted) error {
-			s.Accepted = append(s.Accepted, gates.Acceptance{Gate: a.Gate, Subjects: a.Subjects})
-			for _, id := range a.Lost {
-				s.Lost[id] = true
-			}
-			return nil
-		})
+		return with(e.Body.Accepted, func(a Accepted) error { s.accept(a, e); return nil })
+	case KindOverrideEnded:
+		return with(e.Body.OverrideEnded, s.endOverride)
 	case KindRelisted:
 		return with(e.Body.Relisted, s.relisted)
 	case KindReturned:
@@ -94,6 +90,7 @@ func (s *State) apply(e Event) error {
 			return nil
 		})
 	case KindLapsed:
+		s.Reversed = s.Reversed || s.RevertPending() && s.Run == nil // no plan starts unattended in its place
 		s.Agreed = nil
 		return nil
 	case KindScheduled:
@@ -135,9 +132,11 @@ func (s *State) applyToRun(e Event) error {
 	case KindStepDone:
 		return with(e.Body.StepDone, func(d StepDone) error { return s.stepDone(d, e) })
 	case KindPlanDone:
+		s.endTemporaryOverrides()
 		s.planDone(e)
 		return nil
 	case KindPlanVoid:
+		s.endTemporaryOverrides()
 		s.memberCanceled()
 		if e.Body.Plan != nil && e.Body.Plan.Abandoned {
 			s.Blocked, s.Reversed = nil, s.Reversed || !s.Run.Plan.AdHoc
@@ -204,6 +203,9 @@ func (s *State) newAttempt() {
 }
 
 func (s *State) approve(a Approved, e Event) {
+	if a.Plan.Revert || a.Plan.Member != nil { // they were given for the running or the offered plan
+		s.endTemporaryOverrides()
+	}
 	if s.Suspended = nil; a.Plan.Member != nil {
 		s.suspend(a)
 	}

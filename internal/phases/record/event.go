@@ -55,13 +55,15 @@ const (
 
 	KindListed Kind = "listed" // migrations.yaml has a new broker that is not running
 	KindRepair Kind = "repair" // missing partition states are about to be created, or topic IDs are written back
+
+	KindOverrideEnded Kind = "override-ended" // its fault is over, or an operator withdrew it
 )
 
 // Kinds lists every kind.
 func Kinds() []Kind {
 	return []Kind{KindBound, KindAdopted, KindMoved, KindApproved, KindOpened, KindIntent, KindOutcome, KindStepDone, KindPlanDone,
 		KindPlanVoid, KindBlocked, KindLifted, KindRetried, KindPaused, KindResumed, KindAccepted, KindReturned, KindSoak, KindSoakClock, KindDrill, KindCanary, KindFinished, KindRehearsed, KindAgreed, KindLapsed, KindOnward, KindSkipped, KindRelisted,
-		KindScheduled, KindUnscheduled, KindWatched, KindRaised, KindCleared, KindListed, KindRepair}
+		KindScheduled, KindUnscheduled, KindWatched, KindRaised, KindCleared, KindListed, KindRepair, KindOverrideEnded}
 }
 
 // Event is one journal entry as the fold sees it.
@@ -107,6 +109,8 @@ type Body struct {
 	Condition   *Condition   `json:"condition,omitempty"`
 	Listed      *int32       `json:"listed,omitempty"`
 	Repair      *Repair      `json:"repair,omitempty"`
+
+	OverrideEnded *OverrideEnded `json:"override_ended,omitempty"`
 }
 
 // Repair names the partitions whose state znodes migrator creates, or the topic IDs that it writes back.
@@ -291,6 +295,8 @@ type Accepted struct {
 	// Lost are brokers that the person named as lost; until they run again
 	// nothing waits for them.
 	Lost []int32 `json:"lost,omitempty"`
+	// OutOfSync are the brokers that were missing from the ISRs of the subjects.
+	OutOfSync []int32 `json:"out_of_sync,omitempty"`
 }
 
 // Relisted is a node's file after a recovery of the quorum.

@@ -179,7 +179,7 @@ func (c *Client) Abandon(ctx context.Context, name string, order Command) error 
 	return c.command(ctx, name, "abandon", order)
 }
 
-// Withdraw cancels the first of two approvals.
+// Withdraw cancels a scheduled plan, the first of two approvals, or an override.
 func (c *Client) Withdraw(ctx context.Context, name string, order Command) error {
 	return c.command(ctx, name, "withdraw", order)
 }

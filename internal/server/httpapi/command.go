@@ -43,7 +43,7 @@ func approves(verb orchestrate.Verb) bool {
 type order struct {
 	Digest    string           `json:"digest" description:"advance, revert, node, repair: the digest of the reviewed plan"`
 	Confirm   string           `json:"confirm" description:"the migration's name, required for an irreversible plan or a revert"`
-	Accept    string           `json:"accept" description:"advance: an availability gate to override, or a lost broker such as broker-3"`
+	Accept    string           `json:"accept" description:"advance: an availability gate to override, or a lost broker such as broker-3; withdraw: the gate whose overrides end"`
 	Reason    string           `json:"reason" description:"the reason for an override, or for abandoning a plan"`
 	Skip      string           `json:"skip" description:"advance: an optional upgrade plan to skip"`
 	At        time.Time        `json:"at" description:"advance: when the plan is to start, in RFC 3339"`

@@ -127,7 +127,7 @@ func describeVerb(verb string) string {
 		"node":      "add, replace or remove a broker",
 		"repair":    "write lost topic IDs back to ZooKeeper; without a digest, the error response contains the plan",
 		"abandon":   "end the running plan at a step that has changed nothing",
-		"withdraw":  "cancel a scheduled plan, or a first approval that is waiting for a second one",
+		"withdraw":  "cancel a scheduled plan, a first approval or an override",
 		"rehearsal": "register a successful rehearsal",
 	}[strings.ToLower(verb)]
 }

@@ -44,6 +44,9 @@ func Lines(s status.Status) (out []Line) {
 		}
 		line("Also", text)
 	}
+	for _, o := range s.Overrides {
+		line("Override", o.Gate+" "+o.Scope())
+	}
 	for _, reminder := range s.Reminders {
 		line("Reminder", reminder)
 	}
