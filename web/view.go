@@ -242,6 +242,8 @@ func commands(s status.Status) Commands {
 	c.CanWithdraw, c.WithdrawWhat = s.Approvals.Pending(), "Withdraw the first approval"
 	if s.Scheduled != nil {
 		c.CanWithdraw, c.WithdrawWhat = true, "Cancel the scheduled plan"
+	} else if s.Uncommitted {
+		c.CanWithdraw, c.WithdrawWhat = true, "Cancel the approved plan"
 	}
 	if s.Approvals.Pending() && s.Approvals.Revert {
 		c.Revert = "/back?" + url.Values{"name": {s.Name}, "to": {string(s.Approvals.To)}}.Encode()

@@ -106,7 +106,7 @@ func entryText(b record.Body) string {
 	case b.Unscheduled != nil:
 		return fmt.Sprintf("plan %s, digest %s: %s", b.Unscheduled.Plan, b.Unscheduled.Digest, cmp.Or(b.Unscheduled.Why, "withdrawn"))
 	case b.Watched != nil:
-		return fmt.Sprintf("the scheduled plan is compared with controller %d at epoch %d", b.Watched.Leader, b.Watched.LeaderEpoch)
+		return fmt.Sprintf("the approved plan is compared with controller %d at epoch %d", b.Watched.Leader, b.Watched.LeaderEpoch)
 	case b.Agreed != nil:
 		return fmt.Sprintf("first of two approvals, plan %s, digest %s", b.Agreed.Plan, b.Agreed.Digest)
 	case b.Lapsed != nil && b.Lapsed.Withdrawn():

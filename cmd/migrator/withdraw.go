@@ -11,10 +11,10 @@ func newWithdrawCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "withdraw [NAME]",
 		Short: "cancel a scheduled plan, a first approval or an override",
-		Long: `withdraw cancels the first of these that exists: a scheduled plan, the first of two
-approvals, or a drill that is waiting for a change window. It never starts anything: a plan
-that a pending revert was holding stays paused until you resume it. Withdrawing a first
-approval requires the approver role.
+		Long: `withdraw cancels the first of these that exists: a scheduled plan, an irreversible plan
+that has not changed the cluster yet, the first of two approvals, or a drill that is waiting
+for a change window. A plan that a pending revert was holding stays paused until you resume
+it. Withdrawing a first approval requires the approver role.
 
 With --gate, it ends the overrides of that gate instead.`,
 		Example: `  migrator migration withdraw payments

@@ -10,11 +10,6 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// harmless lists the actions that are read-only, or that change only state that the cleanup
-// restores or that Kafka changes automatically.
-var harmless = []plan.ActionKind{plan.FindSoftware, plan.ValidateFeatures, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels,
-	plan.SaveZnodes, plan.LastBackup, plan.CreateTopic, plan.VerifyCanary, plan.DeleteTopic, plan.ElectPreferred, plan.ReturnLeaders}
-
 // WhyNotAbandon returns the reason that the running plan cannot be abandoned, or "" if it can.
 // Abandoning a plan requires proof that the open step has changed nothing.
 func WhyNotAbandon(s record.State, snap facts.Snapshot) string {
@@ -31,7 +26,7 @@ func WhyNotAbandon(s record.State, snap facts.Snapshot) string {
 	// What is left of an upgrade plan follows from the facts. Half a migration needs a revert.
 	p := s.Run.Plan
 	if row, _ := catalog.Named(p.Called()); (!row.Journey || p.Revert) && slices.ContainsFunc(p.Steps, func(step plan.Step) bool {
-		return !s.Run.Done[step.ID].IsZero() && slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return !isHarmless(a) })
+		return !s.Run.Done[step.ID].IsZero() && !step.Harmless()
 	}) {
 		return "the plan " + p.Called() + " has already changed the cluster"
 	}
@@ -40,15 +35,13 @@ func WhyNotAbandon(s record.State, snap facts.Snapshot) string {
 		switch st := s.Run.Actions[a.ID]; {
 		case st.Running:
 			return "the action " + a.ID + " is still running"
-		case st.Begun.IsZero(), st.Spared, isHarmless(a):
+		case st.Begun.IsZero(), st.Spared, a.Kind.Harmless():
 		case !st.Failed || !provenUndone(a, snap, st.Ended):
 			return "the action " + a.ID + " has changed the cluster, or may have"
 		}
 	}
 	return ""
 }
-
-func isHarmless(a plan.Action) bool { return a.Kind.Hook() || slices.Contains(harmless, a.Kind) }
 
 // provenUndone wants facts from after the failure.
 func provenUndone(a plan.Action, snap facts.Snapshot, failed time.Time) bool {

@@ -35,7 +35,7 @@ func Sets(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead rest
 		sets = append(sets, gates.Set{Key: RevertSet, Blocks: "a safe revert", Gates: []string{gates.WayBack}, Need: 1})
 	}
 	if WatchesSchedule(s) {
-		sets = append(sets, gates.Set{Key: SoakSet, Blocks: "the scheduled plan finalize", Gates: catalog.Soak(), Need: 1})
+		sets = append(sets, gates.Set{Key: SoakSet, Blocks: "the approved plan finalize", Gates: catalog.Soak(), Need: 1})
 	}
 	if s.Run == nil {
 		return append(sets, offerSets(s, needGood)...)

@@ -18,22 +18,26 @@ func (c *commander) abandon(r request) error {
 	if why := phases.WhyNotAbandon(c.rec.state, c.eval.Snapshot); why != "" {
 		return refuse("not-abandonable", 3, "the plan cannot be abandoned: %s", why)
 	}
-	p := c.rec.state.Run.Plan
-	cleanup, err := planner.Cleanup(c.rec.state, c.rec.live)
+	return c.run.cancelPlan(r.Command, strings.TrimSuffix("abandoned by an operator: "+r.Reason, ": "))
+}
+
+// cancelPlan voids the running plan, and starts the cleanup of what it has prepared.
+func (x *runner) cancelPlan(by Command, why string) error {
+	p := x.rec.state.Run.Plan
+	cleanup, err := planner.Cleanup(x.rec.state, x.rec.live)
 	if err != nil {
 		return err
 	}
-	ref := record.PlanRef{Of: p.Of, Phase: p.Phase, Digest: p.Digest, Why: strings.TrimSuffix("abandoned by an operator: "+r.Reason, ": "), Abandoned: true}
-	if !c.run.endPlan(record.KindPlanVoid, r.Actor, record.Body{From: r.From, Plan: &ref}) {
-		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken)
+	ref := record.PlanRef{Of: p.Of, Phase: p.Phase, Digest: p.Digest, Why: why, Abandoned: true}
+	written := x.endPlan(record.KindPlanVoid, by.Actor, record.Body{From: by.From, Plan: &ref})
+	if written && by.Verb == Advance {
+		written = x.rec.append(record.KindSkipped, by.Actor, record.Body{From: by.From, Plan: &record.PlanRef{Of: p.Called(), Phase: p.Phase}})
 	}
-	if r.Verb == Advance {
-		if err := c.note(r, record.KindSkipped, record.Body{Plan: &record.PlanRef{Of: p.Called(), Phase: p.Phase}}); err != nil {
-			return err
-		}
+	if written && len(cleanup.Steps) > 0 {
+		written = x.approve(&planner.Built{Plan: cleanup}, by)
 	}
-	if len(cleanup.Steps) > 0 && !c.run.approve(&planner.Built{Plan: cleanup}, r.Command) {
-		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken)
+	if !written {
+		return refuse("journal", 3, "blocked: journal: %v", x.rec.broken)
 	}
 	return nil
 }

@@ -177,6 +177,9 @@ func (c *commander) checkApproval(r request) (a approval, err error, again bool)
 	if a.notAfter, err = c.checkStart(r, p); err != nil || !irreversible {
 		return a, err, false
 	}
+	if why := c.run.suspectedOutage(); why != "" {
+		return a, refuse("gates", 3, "rejected: %s", why), true
+	}
 	return a, c.checkTwoApprovers(r, p), false
 }
 

@@ -1,11 +1,13 @@
 package orchestrate
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
@@ -37,10 +39,22 @@ func (x *runner) restrain(d phases.Decision) phases.Decision {
 	switch s := x.rec.state; {
 	case s.Section() != plan.NoSection:
 	case d.Verb == phases.Open, d.Permit && !d.Restore:
-		x.hold = x.stepHold(d.Step)
+		if s.Uncommitted() {
+			if why := x.suspectedOutage(); why != "" {
+				return phases.Decision{Verb: phases.Wait, Step: d.Step, Why: why}
+			}
+			x.hold = x.uncommittedHold()
+		}
+		if x.hold == nil {
+			x.hold = x.stepHold(d.Step)
+		}
 	case d.Verb != phases.Ask:
 	case s.Scheduled != nil && s.Scheduled.Digest == d.Offer.Digest:
 		x.hold = x.unattendedHold(*d.Offer, s.Scheduled.NotBefore)
+		// The start records the short ISRs as a baseline, which would hide an outage that has just begun.
+		if x.hold == nil && catalog.Irreversible(s.Scheduled.Plan) && x.suspectedOutage() != "" {
+			return phases.Decision{Verb: phases.Wait, Why: x.suspectedOutage()}
+		}
 	case s.Scheduled == nil && phases.StartsUnattended(x.cfg, x.rec.state, *d.Offer):
 		x.hold = x.unattendedHold(*d.Offer, time.Time{})
 	}
@@ -53,10 +67,25 @@ func (x *runner) restrain(d phases.Decision) phases.Decision {
 // unattendedHold is planHold for a start that no operator is watching. The change that this
 // service has not applied may be the very reason not to start.
 func (x *runner) unattendedHold(p plan.Plan, notBefore time.Time) *schedule.Hold {
+	if h := x.configurationHold(); h != nil {
+		return h
+	}
+	return x.planHold(p, notBefore)
+}
+
+func (x *runner) configurationHold() *schedule.Hold {
 	if why := x.reloaded.Load().unapplied; why != "" {
 		return &schedule.Hold{Reason: schedule.Configuration, Why: why}
 	}
-	return x.planHold(p, notBefore)
+	return nil
+}
+
+// uncommittedHold treats the remaining steps of an irreversible plan like a scheduled plan.
+func (x *runner) uncommittedHold() *schedule.Hold {
+	s := x.rec.state
+	left := s.Run.Plan
+	left.Steps = slices.DeleteFunc(slices.Clone(left.Steps), func(step plan.Step) bool { return !s.Pending(step) })
+	return cmp.Or(x.configurationHold(), schedule.OfPlan(x.windows(), left, time.Time{}, x.deps.Now()))
 }
 
 func (x *runner) planHold(p plan.Plan, notBefore time.Time) *schedule.Hold {
@@ -106,22 +135,23 @@ func (x *runner) report() {
 func (x *runner) startScheduled(p plan.Plan) bool {
 	s := x.rec.state.Scheduled
 	if s.Digest != p.Digest {
-		return x.unschedule(record.Unscheduled{Why: "the plan has changed since it was approved"})
+		return x.cancelApproval(record.Unscheduled{Why: "the plan has changed since it was approved"})
 	}
 	return x.approve(x.eval.offer.built, Command{Actor: s.By, From: s.From, Confirm: s.Confirmed})
 }
 
 // expireSchedule cancels an approval whose chosen time has been missed.
 func (x *runner) expireSchedule() {
-	s := x.rec.state.Scheduled
-	if s != nil && !s.NotAfter.IsZero() && x.deps.Now().After(s.NotAfter) && x.eval.seen && !x.eval.lock.Denied() {
-		x.unschedule(record.Unscheduled{Why: "the plan could not start by " + schedule.Clock(s.NotAfter)})
+	var notAfter time.Time
+	if s := x.rec.state; s.Scheduled != nil {
+		notAfter = s.Scheduled.NotAfter
+	} else if s.Uncommitted() {
+		notAfter = s.Run.NotAfter
 	}
-}
-
-func (x *runner) unschedule(u record.Unscheduled) bool {
-	u.Plan, u.Digest = x.rec.state.Scheduled.Plan, x.rec.state.Scheduled.Digest
-	return x.rec.append(record.KindUnscheduled, service, record.Body{Unscheduled: &u})
+	missed := !notAfter.IsZero() && x.deps.Now().After(notAfter)
+	if missed && x.eval.seen && !x.eval.lock.Denied() {
+		x.cancelApproval(record.Unscheduled{Why: "the plan could not start by " + schedule.Clock(notAfter)})
+	}
 }
 
 // checkStart refuses an approval that could never take effect. It returns the latest start

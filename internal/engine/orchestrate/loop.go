@@ -80,7 +80,7 @@ func (m *Machine) take(s facts.Snapshot) {
 	m.run.expireOverrides()
 	m.rec.account(m.eval.Snapshot, m.eval.Judgement, m.eval.pollGap(), now)
 	m.monitor = m.monitor.Observe(m.statusInput(), m.eval.memory)
-	m.run.watchSchedule(m.monitor)
+	m.run.watchApproval(m.monitor)
 	m.incidents.observe(m.monitor, now)
 }
 

@@ -78,6 +78,9 @@ func (x *runner) approve(built *planner.Built, by Command) bool {
 			files[id] = v.SHA256
 		}
 	}
+	if built.Plan.CleansUp() { // no operator has reviewed an edit
+		maps.DeleteFunc(files, func(id int32, _ string) bool { return x.rec.state.Wrote[id] })
+	}
 	if m := built.Plan.Member; m != nil { // this approval accepts no edit elsewhere, and no ISR without the broker
 		expected := x.rec.state.Expected()
 		maps.DeleteFunc(files, func(id int32, _ string) bool { return id == m.Node || expected[id] != "" })

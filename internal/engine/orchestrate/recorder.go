@@ -65,7 +65,7 @@ func (j *recorder) logEntry(kind record.Kind, seq uint64, b record.Body) {
 	case b.Scheduled != nil:
 		log.Info("plan scheduled", "plan", b.Scheduled.Plan, "digest", b.Scheduled.Digest)
 	case b.Unscheduled != nil:
-		log.Info("scheduled plan canceled", "plan", b.Unscheduled.Plan, "why", b.Unscheduled.Why)
+		log.Info("approval canceled", "plan", b.Unscheduled.Plan, "why", b.Unscheduled.Why)
 	case b.Opened != nil && b.Opened.Why != "":
 		log.Info("step started", "step", b.Opened.Step, "why", b.Opened.Why)
 	case b.Opened != nil:

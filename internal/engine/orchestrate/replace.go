@@ -30,13 +30,14 @@ type proposalFit struct {
 }
 
 // replaceable reports that a new machine would interrupt nothing. A plan that waits for a retry
-// takes any change, because the change may be its remedy.
+// takes any change, because the change may be its remedy. So does an irreversible plan that has
+// not changed the cluster, because the change may be a reason not to begin.
 func (m *Machine) replaceable() bool {
 	p, s := m.proposal.Load(), m.rec.state
 	switch {
 	case p.Next == nil, m.run.draining, m.rec.broken != nil, len(m.run.busy) > 0, len(m.cmds.pending) > 0:
 		return false
-	case s.Run == nil, s.Blocked != nil && !s.Blocked.Automatic() && !s.Section().SpansSteps():
+	case s.Run == nil, s.Uncommitted(), s.Blocked != nil && !s.Blocked.Automatic() && !s.Section().SpansSteps():
 		return true
 	case s.Blocked != nil:
 	case s.Section() != plan.NoSection, s.Member() != nil, len(s.Starts()) > 0: // a starting broker must stay under watch

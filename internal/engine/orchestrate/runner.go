@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/engine/execute"
 	"migrator/internal/engine/permit"
+	"migrator/internal/engine/status"
 	"migrator/internal/phases"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/schedule"
@@ -23,6 +24,7 @@ type runner struct {
 
 	decision  phases.Decision
 	hold      *schedule.Hold // set if the decision is to wait for the schedule or for another cluster
+	monitor   status.Monitor // as of the newest snapshot
 	draining  bool
 	busy      map[string]*inFlight // by action ID
 	revocable *permit.Permit       // the newest permit, if a pause or an alarm can revoke it

@@ -21,7 +21,7 @@ func (e *evaluator) view(now time.Time) gates.View {
 		v.Soak.Elapsed, v.Soak.Running = 0, false
 	}
 	if phases.WatchesSchedule(e.rec.state) {
-		w := e.rec.state.Scheduled.Watched
+		w := e.rec.state.Watched
 		v.Soak.HasLeader, v.Soak.Leader, v.Soak.LeaderEpoch, v.Soak.Incarnations = w.HasLeader, w.Leader, w.LeaderEpoch, w.Incarnations
 	}
 	if e.rec.state.Run == nil {

@@ -141,7 +141,7 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 	}
 	w.Logins = e.beforeLoad()
 	w.Topics = w.Topics || w.Logins
-	if e.awaitsControllerRestart() { // the gate needs a scan from after the previous batch
+	if e.awaitsScan() { // the gate needs a scan from after the previous action
 		w.Topics, w.TopicsSoon = true, w.TopicsSoon || e.Snapshot.ZKTopics.Begun().Before(e.rec.state.Run.LastEffect)
 	}
 	w.Size = e.rec.state.Phase != cluster.Finalize
@@ -189,10 +189,14 @@ func (e *evaluator) beforeLoad() bool {
 	return s.Run == nil && (interrupted || s.Phase == cluster.Initial && (running || s.Did(string(cluster.Initial))))
 }
 
-// awaitsControllerRestart reports that the ZooKeeper-mode controller is the next broker to stop.
-func (e *evaluator) awaitsControllerRestart() bool {
+// awaitsScan reports that a gate before the next stop reads the topics in ZooKeeper.
+func (e *evaluator) awaitsScan() bool {
 	step, open, ok := e.upcomingStep()
-	return ok && (!open || phases.AwaitsAdmission(e.rec.state)) && slices.Contains(restartorder.GatesBefore(e.rec.state, step), gates.TopicIDsStored)
+	if !ok || open && !phases.AwaitsAdmission(e.rec.state) {
+		return false
+	}
+	before := restartorder.GatesBefore(e.rec.state, step)
+	return slices.Contains(before, gates.TopicIDsStored) || slices.Contains(before, gates.Parity)
 }
 
 // needsTopics reports whether a full scan of ZooKeeper is needed, which is the case only for parity
@@ -210,7 +214,7 @@ func (e *evaluator) needsTopics() bool {
 		case cluster.DualWrite:
 			return true
 		default:
-			return false
+			return phases.WatchesSchedule(e.rec.state)
 		}
 	}
 	return p == cluster.Load || p == cluster.Hybrid || p == cluster.DualWrite

@@ -12,7 +12,7 @@ func (c *commander) refuseForward(r request) error {
 		c.rec.state.Agreed.By, c.cfg.Name, c.rec.state.Agreed.Target())
 }
 
-// withdraw cancels one decision. A scheduled plan comes first, because a pending revert or a
+// withdraw cancels one decision. An approved plan comes first, because a pending revert or a
 // waiting drill may be all that keeps it from starting.
 func (c *commander) withdraw(r request) error {
 	switch s := c.rec.state; {
@@ -20,6 +20,8 @@ func (c *commander) withdraw(r request) error {
 		return c.withdrawOverride(r)
 	case s.Scheduled != nil:
 		return c.note(r, record.KindUnscheduled, record.Body{Unscheduled: &record.Unscheduled{Plan: s.Scheduled.Plan, Digest: s.Scheduled.Digest}})
+	case s.Uncommitted():
+		return c.run.cancelPlan(r.Command, "its approval was withdrawn")
 	case s.Agreed != nil:
 		return c.withdrawFirstApproval(r)
 	case c.run.hold != nil && drillHasNotBegun(s):

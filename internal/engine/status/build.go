@@ -84,7 +84,7 @@ func Build(in Input) Status {
 		s.ObservedAt = &in.Snapshot.Begun
 	}
 	s.RunStatus = runStatus(in)
-	s.Abandonable, s.Reversed = abandonable(in), in.State.Reversed
+	s.Abandonable, s.Reversed, s.Uncommitted = abandonable(in), in.State.Reversed, in.State.Uncommitted()
 	s.Pausing = in.State.Paused && (s.RunStatus == Executing || s.RunStatus == Reverting)
 	s.Since = since(in, s.RunStatus)
 	for _, v := range in.Judgement.Verdicts {

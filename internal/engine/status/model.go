@@ -46,6 +46,7 @@ type Status struct {
 	Pause         *Pause            `json:"pause,omitempty"`       // also while it has not taken effect, or the migration is blocked
 	Reversed      bool              `json:"reversed,omitempty"`    // the last plan was a revert, or was abandoned or withdrawn
 	Abandonable   bool              `json:"abandonable,omitempty"` // the running plan is held at a step that has changed nothing
+	Uncommitted   bool              `json:"uncommitted,omitempty"` // the running plan is irreversible, but has not changed the cluster yet
 	Severity      Severity          `json:"severity"`
 	Problems      []Problem         `json:"problems"`            // most important first
 	Reminders     []string          `json:"reminders,omitempty"` // Unapplied, and nodes that do not start at boot

@@ -209,11 +209,23 @@ func (m Monitor) Knows(id ConditionID) bool {
 }
 
 // Critical returns the most important critical condition.
-func (m Monitor) Critical() (Problem, bool) {
+func (m Monitor) Critical(except ...ConditionID) (Problem, bool) {
 	for _, t := range m.tracks {
-		if t.active != nil && t.active.Severity == SeverityCritical {
+		if t.active != nil && t.active.Severity == SeverityCritical && !slices.Contains(except, t.active.ID) {
 			return *t.active, true
 		}
 	}
 	return Problem{}, false
+}
+
+// Suspected returns the title of a critical condition that is raised or within its delay, or "".
+func (m Monitor) Suspected(except ...ConditionID) string {
+	for i, d := range detectors() {
+		t := m.track(i)
+		present := t.active != nil || t.known && len(t.since) > 0
+		if present && d.id.Severity() == SeverityCritical && !slices.Contains(except, d.id) {
+			return d.title
+		}
+	}
+	return ""
 }

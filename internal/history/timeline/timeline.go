@@ -168,7 +168,7 @@ func (t *builder) addNotice(e record.Event) {
 	case record.KindScheduled:
 		t.addEvent(e, Said, "", "approved %q for a later start (digest %.8s)", catalog.Title(b.Scheduled.Plan), b.Scheduled.Digest)
 	case record.KindUnscheduled:
-		t.addEvent(e, Said, b.Unscheduled.Why, "canceled the scheduled start of %q", catalog.Title(b.Unscheduled.Plan))
+		t.addEvent(e, Said, b.Unscheduled.Why, "canceled the approval of %q", catalog.Title(b.Unscheduled.Plan))
 	case record.KindRehearsed:
 		t.addEvent(e, Said, "", "registered a successful rehearsal")
 	default: // canary statistics are shown with the soak results

@@ -117,3 +117,15 @@ func subjectSet(subjects []string) map[string]bool {
 	}
 	return set
 }
+
+// OfflineOverridden reports whether an override covers every offline partition.
+func OfflineOverridden(overrides []Acceptance, s facts.Snapshot) bool {
+	offline := Verdict{Gate: NoOffline}
+	partitions, known := s.Partitions().Get()
+	for _, p := range partitions {
+		if !p.HasLeader {
+			offline.Subjects = append(offline.Subjects, partitionName(p.Topic, p.Partition))
+		}
+	}
+	return known && accepted(overrides, offline)
+}

@@ -26,6 +26,9 @@ func Apply(s State, e Event) (State, error) {
 	if err := next.apply(e); err != nil {
 		return s, fmt.Errorf("journal entry %d (%s): %w", e.Seq, e.Kind, err)
 	}
+	if _, unused := next.UnusedApproval(); !unused {
+		next.Watched = Soak{}
+	}
 	return next, nil
 }
 
@@ -98,7 +101,7 @@ func (s *State) apply(e Event) error {
 	case KindUnscheduled:
 		return s.unschedule(e)
 	case KindWatched:
-		return with(e.Body.Watched, s.watched)
+		return with(e.Body.Watched, func(k Soak) error { s.Watched = k; return nil })
 	case KindRaised, KindCleared:
 		return s.applyCondition(e)
 	case KindOnward:
@@ -209,9 +212,15 @@ func (s *State) approve(a Approved, e Event) {
 	if s.Suspended = nil; a.Plan.Member != nil {
 		s.suspend(a)
 	}
-	s.Run = &Run{Plan: a.Plan.WithSections(), Approved: e.Time, Actor: e.Actor, NotPreferred: a.NotPreferred,
+	s.Run = &Run{Plan: a.Plan.WithSections(), Approved: e.Time, Actor: e.Actor, TwoApprovers: a.First != nil, NotPreferred: a.NotPreferred,
 		Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]ActionState{}, Unanswered: map[string]time.Time{}}
-	s.Blocked, s.Healed, s.Agreed, s.Finished, s.RevertedAt = nil, false, nil, false, time.Time{}
+	if s.Scheduled != nil && s.Scheduled.Digest == a.Plan.Digest {
+		s.Run.NotAfter = s.Scheduled.NotAfter
+	}
+	if !a.Plan.CleansUp() { // the end of a plan must not discard the request for a revert
+		s.Agreed = nil
+	}
+	s.Blocked, s.Healed, s.Finished, s.RevertedAt = nil, false, false, time.Time{}
 	if !a.Plan.AdHoc { // after a drill or a cleanup, the scheduled plan is still the next one, and still paused
 		s.Scheduled, s.Canceled, s.Paused, s.Reversed = nil, nil, false, a.Plan.Revert
 	}

@@ -12,8 +12,11 @@ import (
 func (s State) RevertPending() bool { return s.Agreed != nil && s.Agreed.Revert }
 
 // HeldForRevert reports whether a pending revert keeps the next step or plan from starting. A
-// revert that is already running is not blocked by the request for another one.
-func (s State) HeldForRevert() bool { return s.RevertPending() && (s.Run == nil || !s.Run.Plan.Revert) }
+// running revert or cleanup is not held.
+func (s State) HeldForRevert() bool {
+	goesBack := s.Run != nil && (s.Run.Plan.Revert || s.Run.Plan.CleansUp())
+	return s.RevertPending() && !goesBack
+}
 
 // Target is the value of `revert --to` that selects the approved plan.
 func (a Agreed) Target() cluster.Phase {

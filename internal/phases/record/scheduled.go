@@ -1,7 +1,6 @@
 package record
 
 import (
-	"errors"
 	"time"
 )
 
@@ -22,11 +21,9 @@ type Schedule struct {
 	By   string
 	From string
 	At   time.Time
-	// Watched continues the soak's comparison while finalize waits. It counts no time.
-	Watched Soak
 }
 
-// Unscheduled cancels it.
+// Unscheduled cancels it, or any other UnusedApproval.
 type Unscheduled struct {
 	Plan   string `json:"plan"`
 	Digest string `json:"digest"`
@@ -52,6 +49,9 @@ func (s *State) schedule(e Event) error {
 
 func (s *State) unschedule(e Event) error {
 	return with(e.Body.Unscheduled, func(u Unscheduled) error {
+		if s.Agreed != nil && s.Agreed.Digest == u.Digest {
+			s.Agreed = nil
+		}
 		if s.Scheduled = nil; u.Why != "" {
 			s.Canceled = &Cancellation{u, e.Time}
 		} else { // an operator has withdrawn it
@@ -59,14 +59,4 @@ func (s *State) unschedule(e Event) error {
 		}
 		return nil
 	})
-}
-
-func (s *State) watched(soak Soak) error {
-	if s.Scheduled == nil {
-		return errors.New("no plan is scheduled")
-	}
-	scheduled := *s.Scheduled
-	scheduled.Watched = soak
-	s.Scheduled = &scheduled
-	return nil
 }

@@ -42,6 +42,8 @@ type State struct {
 	// Scheduled is the approval of a plan that has not started; Canceled the last one that lapsed.
 	Scheduled *Schedule
 	Canceled  *Cancellation
+	// Watched continues the soak's comparison while an approval of finalize is unused. It counts no time.
+	Watched Soak
 	// Raised are the conditions that have not been cleared.
 	Raised []Condition
 	// Rehearsals that were registered, in any attempt.
@@ -108,6 +110,9 @@ type Run struct {
 	Settled []int32
 	// Loads are those of the finished adaptive batches.
 	Loads []BatchLoad
+	// TwoApprovers and NotAfter describe the approval, which is checked again while the plan is Uncommitted.
+	TwoApprovers bool
+	NotAfter     time.Time
 
 	Plan         plan.Plan
 	Approved     time.Time

@@ -67,7 +67,7 @@ func eventsIn(s status.Status) (all []event, known bool) {
 		all = append(all, approvalEvent(s))
 	}
 	if c := s.Canceled; c != nil {
-		all = append(all, event{kind: ApprovalCanceled, cause: c.At.UTC().Format(time.RFC3339Nano), headline: "The scheduled plan " + c.Plan + " will not start.",
+		all = append(all, event{kind: ApprovalCanceled, cause: c.At.UTC().Format(time.RFC3339Nano), headline: "The approved plan " + c.Plan + " will not start.",
 			reason: c.Text(), action: c.Action + " To approve: migrator advance " + s.Name})
 	}
 	// A pending approval replaces every request to the operator except a manual action.
