@@ -119,19 +119,21 @@ func nextDecision(s record.State, in Situation, now time.Time) Decision {
 	if d, ok := alarm(s, in); ok {
 		return d
 	}
-	if len(in.Located.Unlisted) > 0 {
+	inSection := s.Section().SpansSteps() // another broker is no reason to stay without a controller
+	if len(in.Located.Unlisted) > 0 && !inSection {
 		b := record.Blocked{What: in.Located.Emergency, Ends: ending(s, record.EndsWithPhase)}
 		b.ToDo = thenRetry(b, "list the node in migrations.yaml and reload the service, or stop and unregister it")
 		return Decision{Verb: Block, Why: b.What, Blocked: blocking(b, fault(gates.Inventory), b.What)}
 	}
-	if in.Located.Emergency != "" {
+	if in.Located.Emergency != "" && len(in.Located.Unlisted) == 0 {
 		return Decision{Verb: Block, Why: in.Located.Emergency, Blocked: blocking(record.Blocked{What: in.Located.Emergency, ToDo: "no action runs automatically; check the named nodes, then run `migrator retry`"},
 			"The cluster is in a state that migrator cannot handle.", in.Located.Emergency)}
 	}
-	if strays := Strays(s, in.Snapshot, in.Inventory); len(strays) > 0 {
-		return strayBlock(strays[0])
+	block, unplanned := unplannedBroker(s, in)
+	if unplanned && !inSection {
+		return block
 	}
-	if d, ok := move(s, in); ok && s.Member() == nil {
+	if d, ok := move(s, in); ok && s.Member() == nil && !unplanned {
 		return d
 	}
 	step, ok := s.OpenStep()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
@@ -65,13 +66,10 @@ func Strays(s record.State, snap facts.Snapshot, inv cluster.Inventory) (ids []i
 	}
 	planned := planner.ToRestart(s)
 	for _, n := range inv.Brokers {
-		if s.Wrote[n.ID] || planned[n.ID] {
+		if s.Wrote[n.ID] && !s.Returned[n.ID] || planned[n.ID] {
 			continue
 		}
-		mode, answers := snap.Mode(n).Get()
-		if file, _ := snap.Files[n.ID].Get(); !answers {
-			mode = file.Mode
-		}
+		mode := expectedMode(s, snap, n)
 		behind := mode == cluster.ZK && passed(cluster.Load) || (mode == cluster.ZK || mode == cluster.ZKMigrating) && passed(cluster.Hybrid)
 		if behind {
 			ids = append(ids, n.ID)
@@ -80,16 +78,54 @@ func Strays(s record.State, snap facts.Snapshot, inv cluster.Inventory) (ids []i
 	return ids
 }
 
+// NeedsNewAttempt reports that only a repeated phase can restart a stray broker, because no node
+// plan supports it.
+func NeedsNewAttempt(s record.State, stray config.Node) bool {
+	return s.Wrote[stray.ID] && !planner.CanJoin(stray) && !finalizing(s)
+}
+
+func finalizing(s record.State) bool {
+	return s.Run != nil && s.Run.Plan.Called() == string(cluster.Finalize)
+}
+
 func strayBlock(id int32) Decision {
 	why := fmt.Sprintf("broker %d is in an earlier mode than the migration requires, and no plan includes it", id)
 	return Decision{Verb: Block, Why: why, Blocked: blocking(record.Blocked{What: why, Ends: record.EndsWithMembers,
 		ToDo: fmt.Sprintf("run `migrator node add --node %d`, and approve its plan", id)}, fmt.Sprintf("Broker %d has not been added to the migration.", id), why)}
 }
 
-// Returned reports that an excluded broker counts again. Nobody has accepted the loss of an absent
-// one, so any sign of it is enough.
+// Returned reports that an excluded broker counts again. Around a revert or finalize, its process
+// is enough: it may begin to serve at any moment, and without a quorum it never responds.
 func Returned(s record.State, snap facts.Snapshot, id int32) bool {
 	running, _ := snap.Running[id].Get()
 	md, _ := snap.Metadata.Get()
-	return running && snap.API[id].Known() || s.Absent[id] != "" && gates.Live(snap, id) || s.Absent[id] == record.NotAdded && len(gates.OnBroker(md, id)) > 0
+	reverted := s.Phase == cluster.Initial && s.Attempt > 1
+	switch {
+	case gates.Live(snap, id), s.Absent[id] == record.NotAdded && len(gates.OnBroker(md, id)) > 0:
+		return true
+	case s.Reverting(), reverted, finalizing(s):
+		return running
+	default:
+		return running && snap.API[id].Known()
+	}
+}
+
+// TooLateToJoin reports that the running plan must not go back to the steps that it has skipped
+// for a lost broker. Their gates may never pass again, for example after the controllers have stopped.
+func TooLateToJoin(s record.State) bool {
+	if s.Run == nil || s.Run.Plan.Of != "" {
+		return false
+	}
+	return s.Reverting() || slices.ContainsFunc(s.Run.Plan.Steps, func(step plan.Step) bool {
+		return (step.Kind == plan.Copy || step.Kind == plan.Elect) && !s.Run.OpenedAtOf[step.ID].IsZero()
+	})
+}
+
+// expectedMode is the mode in which a broker runs, or else the one in which it would start.
+func expectedMode(s record.State, snap facts.Snapshot, n cluster.Node) cluster.Mode {
+	if mode, responds := snap.Mode(n).Fresh(s.Restarts[n.ID]).Get(); responds {
+		return mode
+	}
+	file, _ := snap.Files[n.ID].Fresh(s.Restarts[n.ID]).Get()
+	return file.Mode
 }

@@ -86,7 +86,8 @@ func move(s record.State, in Situation) (Decision, bool) {
 func moveBack(s record.State, l Located) (Decision, bool) {
 	at := l.Phase.Index()
 	rolls := slices.ContainsFunc(s.Run.Plan.Steps, func(st plan.Step) bool { return st.Kind == plan.Roll && s.Pending(st) })
-	late := at > s.Phase.Index() && at <= s.Reached.Index()+1 && rolls
+	explained := at <= s.Reached.Index()+1 || len(s.Down) > 0 // the latter by a broker that an earlier revert has missed
+	late := at > s.Phase.Index() && explained && rolls
 	switch {
 	case late, at < s.Phase.Index() && at >= s.Run.Plan.Phase.Index():
 		return Decision{Verb: Advance, To: l.Phase, Why: l.Why}, true

@@ -64,9 +64,11 @@ func causeIsGone(s record.State, in Situation) bool {
 		return !s.Paused && safeToStart(s, step, in)
 	case record.EndsWithPhase:
 		d, _ := move(s, in)
-		return in.Located.OK && (d.Verb != Drift || len(Strays(s, in.Snapshot, in.Inventory)) > 0) // strays have their own block
+		_, unplanned := unplannedBroker(s, in) // it has its own block
+		return in.Located.OK && d.Verb != Drift || unplanned && in.Located.Emergency == ""
 	case record.EndsWithMembers:
-		return in.Located.OK && len(Strays(s, in.Snapshot, in.Inventory)) == 0
+		_, unplanned := unplannedBroker(s, in)
+		return in.Located.OK && !unplanned
 	default:
 		v, ok := in.Judgement.Verdict(s.Blocked.Gate)
 		return ok && v.Result == gates.Pass

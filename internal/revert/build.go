@@ -84,7 +84,7 @@ func (b *backBuilder) step(s catalog.Step) error {
 	case plan.FlagBack:
 		return b.flagBack(s.Step)
 	case plan.Roll:
-		return b.Roll(s, b.saved)
+		return b.roll(s)
 	case plan.StopControllers:
 		b.stopControllers(s.Step)
 	case plan.Follow:
@@ -256,6 +256,9 @@ func (b *backBuilder) unrecorded(n config.Node, mode cluster.Mode, before string
 	}
 	e, known, err := b.copied(n, mode, now)
 	if err == nil && !known && is == cluster.KRaft {
+		if derived, ok := b.fromPeers(n, mode); ok {
+			return derived, true, nil
+		}
 		err = fmt.Errorf("the journal does not contain the properties file that broker %d had in %s mode, and there is no backup next to %s. The configs that were removed for KRaft mode are stored nowhere else: "+
 			"get that file from configuration management or a backup, put it on the node as `%s.migrator-<first 12 digits of its SHA-256>.bak`, and repeat the command. If the broker was added during the migration, run `migrator node add --node %[1]d` instead", n.ID, mode, n.Properties, n.Properties)
 	}

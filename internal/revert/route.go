@@ -56,7 +56,7 @@ func Choose(s facts.Snapshot, inv cluster.Inventory, to cluster.Phase, state rec
 		c.Refused = fmt.Sprintf("the revert target must be load or initial, not %q", to)
 		return c
 	}
-	v, unknown := look(s, inv)
+	v, unknown := look(s, inv, state)
 	switch {
 	case v.post:
 		c.Refused = "ZkMigrationState is POST_MIGRATION: the migration is past the point of no return"
@@ -72,13 +72,16 @@ func Choose(s facts.Snapshot, inv cluster.Inventory, to cluster.Phase, state rec
 		c.Refused, c.Unknown = why, true
 	}
 	c.migrated = v.copied || v.kraft > 0
-	c.NeedsQuorum = len(c.Steps) > 0 && (v.kraft > 0 || to == cluster.Initial && v.heldByKRaft && v.copied && !c.Down)
+	c.NeedsQuorum = len(c.Steps) > 0 && (slices.Contains(c.Steps, catalog.BackToMigration) || to == cluster.Initial && v.heldByKRaft && v.copied && !c.Down)
 	return c
 }
 
 // toLoad: KRaft brokers go back into migration mode while dual write goes on.
 func (c *Choice) toLoad(v view) {
 	switch {
+	case v.kraft > 0 && v.quorumGone:
+		c.Refused = "the KRaft controllers no longer manage the cluster: revert to initial"
+		return
 	case v.flagless > 0:
 		c.Route, c.Steps = H, []string{catalog.FlagBack}
 		if v.kraft > 0 {
@@ -101,7 +104,7 @@ func (c *Choice) toInitial(v view) {
 	c.Why = v.text
 	c.Steps = []string{catalog.Drain, catalog.StopControllers, catalog.Compare, catalog.Znodes, catalog.Follow}
 	switch {
-	case c.Down && v.kraft == 0:
+	case c.Down && (v.kraft == 0 || v.quorumGone):
 		// A revert was interrupted after the controllers went: whatever is left.
 		c.Route = G
 		if !v.folders && (v.heldByKRaft || v.migrationThere) {
@@ -122,7 +125,7 @@ func (c *Choice) toInitial(v view) {
 	default:
 		c.Route = E
 	}
-	if v.kraft > 0 {
+	if v.kraft > 0 && !v.quorumGone {
 		c.Steps = append([]string{catalog.BackToMigration}, c.Steps...)
 	}
 	if v.flagless > 0 && !c.Down && v.migrating+v.kraft > 0 { // otherwise there is no migration that could be finalized
@@ -143,27 +146,30 @@ type view struct {
 	copied               bool
 	folders              bool // a controller may still have its metadata log: joined again, it would bring back what was undone
 	post                 bool
+	quorumGone           bool // no controller will serve a broker again, so there is no way through migration mode
 	text                 string
 }
 
 // downMode: a broker that surely does not run comes up in the mode its file says.
-func downMode(s facts.Snapshot, id int32) (cluster.Mode, bool) {
+// So does one that was started outside a plan, which may wait for a quorum that is gone.
+func downMode(s facts.Snapshot, id int32, state record.State) (cluster.Mode, bool) {
 	running, known := s.Running[id].Get()
-	file, read := s.Files[id].Get()
-	if !known || running || !read || file.Mode == "" {
+	file, _ := s.Files[id].Get()
+	outsidePlan := state.Returned[id] || len(state.Down) > 0 && state.Files[id] == ""
+	if !known || running && !outsidePlan {
 		return "", false
 	}
-	return file.Mode, true
+	return file.Mode, file.Mode != ""
 }
 
-func look(s facts.Snapshot, inv cluster.Inventory) (view, string) {
+func look(s facts.Snapshot, inv cluster.Inventory, state record.State) (view, string) {
 	var v view
 	var unknown []string
 	for _, n := range inv.Brokers {
 		f := s.Mode(n)
 		mode, ok := f.Get()
 		if !ok {
-			mode, ok = downMode(s, n.ID)
+			mode, ok = downMode(s, n.ID, state)
 		}
 		switch {
 		case !ok:
@@ -203,6 +209,8 @@ func look(s facts.Snapshot, inv cluster.Inventory) (view, string) {
 			v.copied = v.copied && l.Image.State == cluster.StateMigration
 		}
 	}
+	onZooKeeper := !v.heldByKRaft && !v.copied && v.zk+v.migrating > 0
+	v.quorumGone = len(state.Down) > 0 || onZooKeeper
 	holder := "a broker"
 	if v.heldByKRaft {
 		holder = "a KRaft controller"

@@ -63,12 +63,12 @@ func (j *recorder) bindClusterID(s facts.Snapshot) {
 	j.append(record.KindBound, service, record.Body{Bound: &record.Bound{ClusterID: id}})
 }
 
-// recordReturned clears the lost status of a broker that is running and reachable again. Later
-// steps wait for it and restart it like any other broker.
+// recordReturned clears the lost status of a broker that is running again. If the running plan
+// can no longer restart it, phases.Strays or phases.Stranded asks for a new plan.
 func (j *recorder) recordReturned(s facts.Snapshot) {
 	for _, id := range j.state.LostNodes() {
 		if phases.Returned(j.state, s, id) {
-			j.append(record.KindReturned, service, record.Body{Returned: &record.Returned{Node: id}})
+			j.append(record.KindReturned, service, record.Body{Returned: &record.Returned{Node: id, Late: phases.TooLateToJoin(j.state)}})
 		}
 	}
 }

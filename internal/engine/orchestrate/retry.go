@@ -2,6 +2,7 @@ package orchestrate
 
 import (
 	"migrator/internal/phases"
+	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
 
@@ -14,8 +15,13 @@ func (c *commander) retry(r request) error {
 	if c.rec.state.Blocked == nil {
 		return refuse("not-blocked", 3, "the migration is not blocked")
 	}
-	drifted := c.rec.state.Run == nil && c.eval.Located.OK && c.rec.state.Phase != "" && c.eval.Located.Phase != c.rec.state.Phase
-	if drifted && len(phases.Strays(c.rec.state, c.eval.Snapshot, c.rec.inv)) == 0 { // a new broker must not reset the soak
+	if c.adoptsOnRetry() {
+		if run := c.rec.state.Run; run != nil {
+			ref := record.PlanRef{Phase: run.Plan.Phase, Digest: run.Plan.Digest, Why: "a broker has returned in an earlier mode"}
+			if err := c.note(r, record.KindPlanVoid, record.Body{Plan: &ref}); err != nil {
+				return err
+			}
+		}
 		from := c.rec.state.Phase
 		if err := c.note(r, record.KindAdopted, record.Body{}); err != nil {
 			return err
@@ -33,6 +39,22 @@ func (c *commander) retry(r request) error {
 	}
 	c.poll.look()
 	return nil
+}
+
+// adoptsOnRetry reports whether a retry begins a new attempt from the observed phase.
+func (c *commander) adoptsOnRetry() bool {
+	s, located := c.rec.state, c.eval.Located
+	if !located.OK || s.Phase == "" || len(phases.Stranded(s, c.eval.Snapshot, c.rec.inv)) > 0 {
+		return false
+	}
+	drifted := s.Run == nil && located.Phase != s.Phase
+	strays := phases.Strays(s, c.eval.Snapshot, c.rec.inv)
+	if len(strays) == 0 {
+		return drifted
+	}
+	n, _ := c.cfg.Node(strays[0])
+	idle := len(c.run.busy) == 0 && s.Section() == plan.NoSection
+	return drifted && s.Wrote[n.ID] || idle && phases.NeedsNewAttempt(s, n) // a new broker must not reset the soak
 }
 
 // retrySeeing handles a retry, but queues it if this process has no snapshot yet. Only a snapshot

@@ -7,7 +7,6 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
-	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -76,9 +75,8 @@ func recordedBlock(in *Input) Problem {
 	if v, _ := in.Judgement.Verdict(b.Gate); b.Gate == gates.SomeoneActs && v.Result == gates.Fail {
 		p.Cause = v.Reason().Summary // it has a duration
 	}
-	if strays := phases.Strays(in.State, in.Snapshot, in.Inventory); b.Ends == record.EndsWithMembers && len(strays) > 0 {
-		p.Nodes = strays
-		return p.joining(in, "Run %s, and approve its plan.", "add", strays[0])
+	if b.Ends == record.EndsWithMembers {
+		return p.askingForPlan(in)
 	}
 	step, _ := in.State.OpenStep()
 	if slices.ContainsFunc(step.Actions, func(a plan.Action) bool {

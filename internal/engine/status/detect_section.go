@@ -41,6 +41,9 @@ func describeInterruptedHandover(in *Input, _ []subject) Problem {
 	case failing(in, gates.StoresAgree): // nothing writes to ZooKeeper now, so waiting does not help
 		v, _ := in.Judgement.Verdict(gates.StoresAgree)
 		c.Cause, c.Action = "ZooKeeper is missing changes from the KRaft metadata log: "+truncateReason(v.Summary), v.Action
+	case failing(in, gates.NoKRaftBroker):
+		v, _ := in.Judgement.Verdict(gates.NoKRaftBroker)
+		c.Cause, c.Action = truncateReason(v.Summary), v.Action
 	case s.Blocked != nil:
 		return c.running("Fix the cause of the block now: %s.", gatesAct(in))
 	case s.Run == nil || !s.Run.Plan.Revert:

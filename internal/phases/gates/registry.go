@@ -108,7 +108,7 @@ var table = []gate{
 	allKRaftGate, idsEmptyGate, flagOnGate, ensembleGate, ensembleWholeGate, noOfflineGate, canaryHealthyGate, sameLeaderGate, brokersSteadyGate,
 	isrWholeGate,
 
-	drainedGate, controllersDownGate, storesAgreeGate, followsGate,
+	drainedGate, noKRaftBrokerGate, controllersDownGate, storesAgreeGate, followsGate,
 
 	controllerFreeGate, someoneActsGate, migrationOursGate, oldKindsGate,
 

@@ -13,6 +13,7 @@ import (
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/record"
 )
 
 // maxPeers are compared. A config in which they differ cannot be derived from any of them.
@@ -145,4 +146,15 @@ func (b *memberBuilder) fromPeers(renderer *Builder, peers []peer, found facts.F
 	}
 	file, err = renderer.convert(b.node, file, cluster.ZK)
 	return file, fmt.Sprintf("Broker %d has no ZooKeeper-mode file. It is derived from the original files of brokers %s, with this broker's ID, host and rack.", b.node.ID, humanize.Numbers(ids)), err
+}
+
+// EarlierFile derives a KRaft broker's file for one of the two ZooKeeper modes.
+func EarlierFile(in Inputs, s record.State, stored Contents, n config.Node, mode cluster.Mode) ([]byte, error) {
+	b := memberBuilder{Builder: &Builder{In: in, Contents: map[string][]byte{}}, state: s, stored: stored, node: n}
+	found, _ := in.Snapshot.Files[n.ID].Get()
+	_, _, err := b.deriveFiles(found)
+	if mode == cluster.ZK {
+		return b.Contents[b.member.Original], err
+	}
+	return b.Contents[b.member.Migrating], err
 }

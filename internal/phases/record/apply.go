@@ -72,7 +72,7 @@ func (s *State) apply(e Event) error {
 	case KindRelisted:
 		return with(e.Body.Relisted, s.relisted)
 	case KindReturned:
-		return with(e.Body.Returned, func(r Returned) error { s.include(r.Node); return nil })
+		return with(e.Body.Returned, s.returned)
 	case KindListed:
 		return with(e.Body.Listed, func(id int32) error { s.exclude(id, NotAdded); return nil })
 	case KindRepair:
@@ -370,6 +370,7 @@ func (s *State) effect(step plan.Step, a plan.Action, at time.Time) {
 func (s *State) wrote(step plan.Step, a plan.Action) {
 	id := *a.Node
 	s.Files[id] = a.After
+	delete(s.Returned, id)
 	s.Wrote[id], s.Run.Rewritten = true, true
 	if s.Member() != nil { // its approval has named the earlier files
 		return

@@ -308,6 +308,8 @@ type Relisted struct {
 // Returned names a broker that was accepted as lost and runs again.
 type Returned struct {
 	Node int32 `json:"node"`
+	// Late is true if the running plan keeps leaving the broker out.
+	Late bool `json:"late,omitempty"`
 }
 
 // Soak is the clock of a soak, written as it begins, begins anew and is whole. A

@@ -104,6 +104,18 @@ func (s *State) include(id int32) {
 	delete(s.Absent, id)
 }
 
+func (s *State) returned(r Returned) error {
+	s.include(r.Node)
+	s.Returned[r.Node] = true
+	if r.Late && s.Run != nil {
+		s.Run.Settled = append(s.Run.Settled, r.Node)
+	}
+	return nil
+}
+
+// Reverting reports whether a revert of the migration is running. A downgrade is not one.
+func (s State) Reverting() bool { return s.Run != nil && s.Run.Plan.Revert && s.Run.Plan.Of == "" }
+
 // Removing reports that the running plan has begun to stop a broker permanently.
 func (s State) Removing() bool {
 	m := s.Member()

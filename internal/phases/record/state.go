@@ -53,6 +53,7 @@ type State struct {
 	// Lost are brokers that a person accepted as lost and that have not run since.
 	Lost      map[int32]bool
 	Absent    map[int32]Absence // those of Lost that are excluded for another reason
+	Returned  map[int32]bool    // were in Lost, and no plan has written their files since
 	Suspended *Suspended        // set while Member is
 	Soak      *Soak
 	Drills    []facts.Drill
@@ -106,7 +107,8 @@ type Run struct {
 	Rewritten bool
 	// UncleanStops counts the stops of this plan that were not clean.
 	UncleanStops int
-	// Settled are brokers that another plan has removed, or has brought into this plan's mode.
+	// Settled are brokers that another plan has removed or has brought into this plan's mode, and
+	// those that returned too late for their steps.
 	Settled []int32
 	// Loads are those of the finished adaptive batches.
 	Loads []BatchLoad
@@ -175,7 +177,7 @@ type BlockedState struct {
 // New is the state before the first entry.
 func New() State {
 	return State{Attempt: 1, Software: map[int32]string{}, Unpinned: map[string]string{}, Completed: map[string]Completed{}, Files: map[int32]string{}, Short: map[string]int{},
-		Canary: map[string]Canary{}, Originals: map[int32]string{}, Wrote: map[int32]bool{}, Migrating: map[int32]string{}, Down: map[int32]bool{}, Hooked: map[int32]bool{}, Lost: map[int32]bool{}, Absent: map[int32]Absence{}, Restarts: map[int32]time.Time{}, Took: map[plan.StepKind][]time.Duration{}}
+		Canary: map[string]Canary{}, Originals: map[int32]string{}, Wrote: map[int32]bool{}, Migrating: map[int32]string{}, Down: map[int32]bool{}, Hooked: map[int32]bool{}, Lost: map[int32]bool{}, Returned: map[int32]bool{}, Absent: map[int32]Absence{}, Restarts: map[int32]time.Time{}, Took: map[plan.StepKind][]time.Duration{}}
 }
 
 // Clone copies the state so that Apply never changes its argument.
@@ -186,7 +188,7 @@ func (s State) clone() State {
 	s.Accepted = slices.Clone(s.Accepted)
 	s.Rehearsals = slices.Clone(s.Rehearsals)
 	s.Drills = slices.Clone(s.Drills)
-	s.Lost, s.Absent = maps.Clone(s.Lost), maps.Clone(s.Absent)
+	s.Lost, s.Absent, s.Returned = maps.Clone(s.Lost), maps.Clone(s.Absent), maps.Clone(s.Returned)
 	s.Restarts = maps.Clone(s.Restarts)
 	s.Canary = maps.Clone(s.Canary)
 	s.Originals = maps.Clone(s.Originals)

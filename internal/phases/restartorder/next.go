@@ -108,6 +108,9 @@ func GatesBefore(s record.State, step plan.Step) []string {
 	if step.Kind == plan.DrillStep { // not in the plan, so that approved digests stay valid
 		return append(slices.Clone(step.Before), gates.NoOtherDown)
 	}
+	if step.Kind == plan.StopControllers || step.Kind == plan.Znodes {
+		return append(slices.Clone(step.Before), gates.NoKRaftBroker)
+	}
 	if step.Kind != plan.Roll || s.Member() != nil {
 		return step.Before
 	}

@@ -1,0 +1,52 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
+)
+
+// askingForPlan names the command whose plan restarts the brokers that no plan includes.
+func (p Problem) askingForPlan(in *Input) Problem {
+	const orDeclareLost = " To continue without the broker, stop and disable it, and run `migrator node declare-lost`."
+	revertTo := func(target cluster.Phase) *Act {
+		return act("revert", "Review the revert", fmt.Sprintf("migrator revert %s --to %s", in.Name, target))
+	}
+	if p.Nodes = phases.Strays(in.State, in.Snapshot, in.Inventory); len(p.Nodes) == 0 {
+		p.Nodes = phases.Stranded(in.State, in.Snapshot, in.Inventory)
+		return p.running("Run %s again, and approve its new plan."+orDeclareLost, revertTo(phases.RevertTarget(in.State)))
+	}
+	switch n, _ := in.Config.Node(p.Nodes[0]); {
+	case in.finalizeRuns():
+		return p.running("Run %s now, because an election would cut the broker off."+orDeclareLost, revertTo(cluster.Load))
+	case phases.NeedsNewAttempt(in.State, n):
+		return p.running("Run %s, and approve the plan that restarts the broker. The soak then begins again.", retryAct(in))
+	default:
+		return p.joining(in, "Run %s, and approve its plan.", "add", n.ID)
+	}
+}
+
+// findOrphanedBrokers finds the KRaft brokers that serve clients after a revert has stopped the controllers.
+func findOrphanedBrokers(in *Input) (out []subject, known bool) {
+	if len(in.State.Down) == 0 || in.leader.Known() {
+		return nil, true
+	}
+	for _, n := range slices.Concat(in.Inventory.Brokers, in.Inventory.Lost) {
+		if mode, _ := in.Snapshot.Mode(n).Get(); mode == cluster.KRaft {
+			out = append(out, subject{id: n.ID})
+		}
+	}
+	return out, true
+}
+
+func describeOrphanedBrokers(_ *Input, subjects []subject) Problem {
+	p := Problem{Headline: fmt.Sprintf("Broker %d is running in KRaft mode without controllers.", subjects[0].id),
+		Cause: uncapitalize(gates.StrandedImpact), Action: gates.StrandedAction, Gates: []string{gates.NoKRaftBroker}}
+	for _, s := range subjects {
+		p.Nodes = append(p.Nodes, s.id)
+	}
+	return p
+}
