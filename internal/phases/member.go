@@ -58,7 +58,8 @@ func NotAdded(s record.State, snap facts.Snapshot, inv cluster.Inventory) (ids [
 
 // Strays are the brokers that run in an earlier mode than their peers, and that no plan will restart.
 func Strays(s record.State, snap facts.Snapshot, inv cluster.Inventory) (ids []int32) {
-	if !ManagesMembers(s) || len(s.Migrating) == 0 || s.Run != nil && (s.Run.Plan.Revert || s.Member() != nil) {
+	otherCourse := s.Reverting() || s.VoidedRevert != "" || s.Member() != nil
+	if !ManagesMembers(s) || len(s.Migrating) == 0 || otherCourse {
 		return nil
 	}
 	passed := func(p cluster.Phase) bool {

@@ -14,7 +14,7 @@ import (
 // target. It compares the plan with the real cluster, so it does not matter how they got there.
 func Stranded(s record.State, snap facts.Snapshot, inv cluster.Inventory) (ids []int32) {
 	target := RevertTarget(s)
-	if target != cluster.Initial && target != cluster.Load {
+	if target != cluster.Initial && target != cluster.Load || s.Member() != nil {
 		return nil
 	}
 	planned := plannedModes(s)
@@ -22,7 +22,7 @@ func Stranded(s record.State, snap facts.Snapshot, inv cluster.Inventory) (ids [
 	// While the quorum is in charge, a KRaft broker has to pass through migration mode.
 	twoRestarts := target == cluster.Load || holder.KRaft() && len(s.Down) == 0
 	for _, n := range inv.Brokers {
-		if !s.Reverting() && !joinedLate(s, n.ID) {
+		if !s.Reverting() && s.VoidedRevert == "" && !joinedLate(s, n.ID) {
 			continue // a change to any other broker is drift
 		}
 		var needed cluster.Mode
@@ -44,6 +44,8 @@ func RevertTarget(s record.State) cluster.Phase {
 	switch {
 	case s.Reverting():
 		return s.Run.Plan.Phase
+	case s.VoidedRevert != "":
+		return s.VoidedRevert
 	case s.Reached.Index() > s.Phase.Index():
 		return s.Reached
 	default:
@@ -53,7 +55,7 @@ func RevertTarget(s record.State) cluster.Phase {
 
 func joinedLate(s record.State, id int32) bool {
 	listedAfterRevert := s.Files[id] == "" && !s.RevertedAt.IsZero()
-	return s.Member() == nil && (s.Returned[id] || listedAfterRevert)
+	return s.Returned[id] || listedAfterRevert
 }
 
 // plannedModes returns the modes in which the remaining steps of a revert start each broker.

@@ -210,7 +210,7 @@ func look(s facts.Snapshot, inv cluster.Inventory, state record.State) (view, st
 		}
 	}
 	onZooKeeper := !v.heldByKRaft && !v.copied && v.zk+v.migrating > 0
-	v.quorumGone = len(state.Down) > 0 || onZooKeeper
+	v.quorumGone = len(state.Down) > 0 && !s.Leader(inv.Controllers).Known() || onZooKeeper
 	holder := "a broker"
 	if v.heldByKRaft {
 		holder = "a KRaft controller"

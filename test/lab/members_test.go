@@ -76,6 +76,7 @@ func TestMembers_AddReplaceAndRemoveInEveryPhase(t *testing.T) {
 	}
 	m.drive(10*time.Minute, finished)
 	m.keptEverything(apps)
+	m.completedEveryPlan()
 }
 
 func startMembers(t *testing.T) (*members, *canary.Canary) {
@@ -216,6 +217,9 @@ func (m *members) keptEverything(apps *canary.Canary) {
 	if err = errors.Join(err, errRead); err != nil || read.Acked == 0 || read.ReadBack != read.Acked {
 		m.t.Errorf("the application: %+v, %v", read, err)
 	}
+}
+
+func (m *members) completedEveryPlan() {
 	for _, p := range m.evidence().Plans {
 		if p.Ended == nil || p.Void != "" {
 			m.t.Errorf("the evidence does not show the plan %s as complete: %s", p.Name, p.Void)

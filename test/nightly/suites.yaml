@@ -190,6 +190,8 @@ suites:
       - TestRevert_AFrozenISRBesideALostBroker
       - TestPreflight_ReportsRevertBlockers
       - TestForwardAndBackWithABrokerLostForGood
+      - TestRevert_IncludesAReturnedAndANewBroker
+      - TestOverrides_EndBeforeARevertThatABrokerMisses
       - TestRevert_WithMountPointsAndKilledBrokers
       - TestTheEdgeOfTheEpochMargin
       - TestRevert_ABrokerRejoinsAlthoughStateVersionsAreAhead

@@ -76,6 +76,11 @@ func (x *runner) onlyStarts(d phases.Decision) phases.Decision {
 	if d.Verb != phases.Act || d.Restore || x.eval.planConflict() == "" {
 		return d
 	}
+	writeInDoubt := func(a plan.Action) bool { return a.Kind == plan.Write && x.rec.state.Run.Actions[a.ID].Running }
+	if slices.ContainsFunc(d.Actions, writeInDoubt) { // otherwise its file would count as an edit
+		d.Restore = true
+		return d
+	}
 	down := x.rec.state.StoppedByUs()
 	var out []plan.Action
 	for _, a := range d.Step.Actions {

@@ -55,6 +55,8 @@ func (c *commander) handleImmediately(r request) (error, bool) {
 	switch {
 	case r.Accept != "":
 		return nil, false
+	case r.Verb == Revert && len(run.Settled) > 0: // the new plan can have the digest of the one that skips a broker
+		return nil, false
 	case r.approves(run.Plan):
 		return c.liftHolds(r), true
 	case r.Verb == Revert, r.Verb == Node:

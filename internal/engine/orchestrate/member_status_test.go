@@ -47,7 +47,7 @@ func TestUnlisted_IsCriticalForAControllerAndDuringFinalize(t *testing.T) {
 		id int32
 	}{
 		"controller": {soaks, 3003},
-		"finalize":   {func(s status.Status) bool { return s.Plan != nil && s.Plan.Name == "finalize" && s.Plan.Running }, 4},
+		"finalize":   {func(s status.Status) bool { return s.Step != nil && s.Plan.Name == "finalize" && s.Step.StoppedNode() }, 4},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withFourBrokers(t, func(h *healing) {

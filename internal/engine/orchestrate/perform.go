@@ -118,6 +118,9 @@ func (x *runner) void() bool {
 		return false
 	}
 	todo := "run `migrator retry`; the remaining steps are then offered as a new plan with a new digest"
+	if run.Revert {
+		todo = "run `migrator revert` again, and approve its new plan"
+	}
 	if run.Member != nil {
 		if x.rec.state.Blocked != nil {
 			return true // a retry must not lift the block of the resumed plan unseen

@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -74,6 +75,12 @@ func recordedBlock(in *Input) Problem {
 	p := Problem{Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step is blocked and needs your attention."), Cause: cmp.Or(b.Why, b.What), Action: cmp.Or(b.Action, b.ToDo)}
 	if v, _ := in.Judgement.Verdict(b.Gate); b.Gate == gates.SomeoneActs && v.Result == gates.Fail {
 		p.Cause = v.Reason().Summary // it has a duration
+	}
+	if to := in.State.VoidedRevert; to != "" && b.Gate == "" {
+		return p.running("Run %s again, and approve its new plan.", revertAct(in, to))
+	}
+	if halfFinalized := in.State.Run == nil && in.State.Reached == cluster.Finalize; halfFinalized && b.Gate == gates.FlagGuard {
+		return p.running("Finalize has ended halfway, so do not restart or fail over any controller. Run %s, which first enables migration again.", revertAct(in, cluster.Load))
 	}
 	if b.Ends == record.EndsWithMembers {
 		return p.askingForPlan(in)

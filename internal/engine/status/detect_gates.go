@@ -138,7 +138,7 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 			p.Nodes, p.Command = v.Nodes, logsAct(in, v.Nodes[0])
 		}
 	case gate == gates.SomeoneActs && in.Judgement.Sync.State != gates.SyncStalled:
-		if p.Command = revertAct(in); hasLeader {
+		if p.Command = revertAct(in, cluster.Initial); hasLeader {
 			p.Nodes = []int32{leader.ID}
 			p.Cause = humanize.Sentences(p.Cause, fmt.Sprintf("Controller %d leads the quorum, but has not taken over the brokers.", leader.ID))
 		}

@@ -3,6 +3,7 @@ package status
 import (
 	"time"
 
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -47,7 +48,7 @@ func describeInterruptedHandover(in *Input, _ []subject) Problem {
 	case s.Blocked != nil:
 		return c.running("Fix the cause of the block now: %s.", gatesAct(in))
 	case s.Run == nil || !s.Run.Plan.Revert:
-		return c.running("Run %s now.", revertAct(in))
+		return c.running("Run %s now.", revertAct(in, cluster.Initial))
 	case s.Paused && s.Section() == plan.NoSection:
 		return c.running("Run %s now.", describePaused(*in).Act)
 	default:

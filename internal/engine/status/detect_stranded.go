@@ -12,16 +12,13 @@ import (
 // askingForPlan names the command whose plan restarts the brokers that no plan includes.
 func (p Problem) askingForPlan(in *Input) Problem {
 	const orDeclareLost = " To continue without the broker, stop and disable it, and run `migrator node declare-lost`."
-	revertTo := func(target cluster.Phase) *Act {
-		return act("revert", "Review the revert", fmt.Sprintf("migrator revert %s --to %s", in.Name, target))
-	}
 	if p.Nodes = phases.Strays(in.State, in.Snapshot, in.Inventory); len(p.Nodes) == 0 {
 		p.Nodes = phases.Stranded(in.State, in.Snapshot, in.Inventory)
-		return p.running("Run %s again, and approve its new plan."+orDeclareLost, revertTo(phases.RevertTarget(in.State)))
+		return p.running("Run %s again, and approve its new plan."+orDeclareLost, revertAct(in, phases.RevertTarget(in.State)))
 	}
 	switch n, _ := in.Config.Node(p.Nodes[0]); {
 	case in.finalizeRuns():
-		return p.running("Run %s now, because an election would cut the broker off."+orDeclareLost, revertTo(cluster.Load))
+		return p.running("Run %s now, because an election would cut the broker off."+orDeclareLost, revertAct(in, cluster.Load))
 	case phases.NeedsNewAttempt(in.State, n):
 		return p.running("Run %s, and approve the plan that restarts the broker. The soak then begins again.", retryAct(in))
 	default:

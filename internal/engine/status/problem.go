@@ -238,6 +238,6 @@ func gatesAct(in *Input) *Act {
 
 func retryAct(in *Input) *Act { return act("retry", "Retry", "migrator retry "+in.Name) }
 
-func revertAct(in *Input) *Act {
-	return act("revert", "Review the revert", "migrator revert "+in.Name+" --to initial")
+func revertAct(in *Input, to cluster.Phase) *Act {
+	return act("revert", "Review the revert", "migrator revert "+in.Name+" --to "+string(to))
 }

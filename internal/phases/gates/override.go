@@ -1,7 +1,6 @@
 package gates
 
 import (
-	"fmt"
 	"slices"
 
 	"migrator/internal/kafka/cluster"
@@ -77,11 +76,10 @@ func (a Acceptance) faultyPartitions(s facts.Snapshot, restarted func(int32) boo
 		if !a.hasFault(p, minISR[p.Topic]) || slices.ContainsFunc(p.OutOfSync(), unforeseen) {
 			continue
 		}
-		name := partitionName(p.Topic, p.Partition)
-		subjects = append(subjects, name)
+		subjects = append(subjects, partitionName(p.Topic, p.Partition))
 		for _, id := range p.Replicas {
 			if !p.HasLeader {
-				subjects = append(subjects, fmt.Sprintf("%s on broker %d", name, id))
+				subjects = append(subjects, diskSubject(p, id))
 			}
 		}
 	}

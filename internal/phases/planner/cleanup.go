@@ -13,7 +13,7 @@ import (
 // abandoned. It has only steps that were approved with it, and none if nothing is left to do.
 func Cleanup(s record.State, m config.Migration) (plan.Plan, error) {
 	p := s.Run.Plan
-	if p.CleansUp() || s.Suspended != nil && s.Suspended.Run != nil { // that one continues, and thaws
+	if p.CleansUp() || s.Suspended != nil && betweenHooks(s.Suspended.Run) { // that one continues, and thaws
 		return plan.Plan{}, nil
 	}
 	row, _ := catalog.Named(p.Called())
@@ -23,6 +23,9 @@ func Cleanup(s record.State, m config.Migration) (plan.Plan, error) {
 			step.ID == "dry-run" && row.Optional
 		return !needed || step.ID == s.Run.Open || !s.Run.Done[step.ID].IsZero()
 	})
+	if i := slices.IndexFunc(steps, func(step plan.Step) bool { return step.ID == "thaw" }); i >= 0 && !row.Optional {
+		steps[i].Sentence = thawSentence(m, "") // as in HookEnv, an unfinished plan is not the last one
+	}
 	if owed := b.owed(); len(owed) > 0 {
 		steps = slices.Insert(steps, 0, b.afterNodes(owed))
 	}

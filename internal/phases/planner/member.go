@@ -77,7 +77,7 @@ func BuildMember(name string, id int32, m config.Migration, s record.State, snap
 	if err := build(); err != nil {
 		return Built{}, err
 	}
-	if s.Run == nil { // otherwise the suspended plan has frozen, and will thaw
+	if !betweenHooks(s.Run) {
 		b.Freeze()
 	}
 	b.keepFiles()
@@ -86,6 +86,17 @@ func BuildMember(name string, id int32, m config.Migration, s record.State, snap
 		p, err = p.Seal()
 	}
 	return Built{Plan: p, Contents: b.Contents}, err
+}
+
+// betweenHooks reports that a plan has run its freeze hook and will run its thaw hook, so that a
+// plan that suspends it needs neither.
+func betweenHooks(run *record.Run) bool {
+	if run == nil {
+		return false
+	}
+	_, freezes := run.Plan.Step("freeze")
+	frozen := !freezes || run.Actions["freeze"].OK || !run.Done["freeze"].IsZero()
+	return frozen && run.OpenedAtOf["thaw"].IsZero()
 }
 
 func (b *memberBuilder) action(kind plan.ActionKind, stage int, argv []string) plan.Action {

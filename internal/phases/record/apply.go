@@ -141,8 +141,13 @@ func (s *State) applyToRun(e Event) error {
 	case KindPlanVoid:
 		s.endTemporaryOverrides()
 		s.memberCanceled()
+		if s.Uncommitted() {
+			s.Reached = s.Phase
+		}
 		if e.Body.Plan != nil && e.Body.Plan.Abandoned {
 			s.Blocked, s.Reversed = nil, s.Reversed || !s.Run.Plan.AdHoc
+		} else if s.Reverting() {
+			s.VoidedRevert = s.Run.Plan.Phase
 		}
 		s.Run = nil
 		s.resume(e.Time)
@@ -198,7 +203,7 @@ func (s *State) soakWentOn(k SoakClock) error {
 func (s *State) newAttempt() {
 	s.Attempt++
 	s.Soak, s.Drills, s.Accepted, s.Finished, s.Adopt, s.Reached = nil, nil, nil, false, false, ""
-	s.Turns, s.Agreed, s.Onward = nil, nil, false
+	s.Turns, s.Agreed, s.Onward, s.VoidedRevert = nil, nil, false, ""
 	s.Completed, s.Canary = map[string]Completed{}, map[string]Canary{}
 	for id := range s.Lost {
 		delete(s.Wrote, id) // it comes back with the file that a person gives it
@@ -222,7 +227,7 @@ func (s *State) approve(a Approved, e Event) {
 	}
 	s.Blocked, s.Healed, s.Finished, s.RevertedAt = nil, false, false, time.Time{}
 	if !a.Plan.AdHoc { // after a drill or a cleanup, the scheduled plan is still the next one, and still paused
-		s.Scheduled, s.Canceled, s.Paused, s.Reversed = nil, nil, false, a.Plan.Revert
+		s.Scheduled, s.Canceled, s.Paused, s.Reversed, s.VoidedRevert = nil, nil, false, a.Plan.Revert, ""
 	}
 	if !a.Plan.Revert && a.Plan.Member == nil && a.Plan.Phase.Index() > s.Reached.Index() {
 		s.Reached = a.Plan.Phase

@@ -60,6 +60,8 @@ type State struct {
 	Finished  bool
 	// RevertedAt is when a revert of the migration ended, until the next plan is approved.
 	RevertedAt time.Time
+	// VoidedRevert is the target of a revert that a changed configuration has ended, until the next plan is approved.
+	VoidedRevert cluster.Phase
 	// Reversed: an operator has reverted, abandoned or withdrawn a plan, and no forward plan has started since.
 	Reversed   bool
 	UnpausedAt time.Time

@@ -1,0 +1,113 @@
+package orchestrate_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/record"
+)
+
+// holdRoll leaves the plan paused, with a fault that keeps its first broker from restarting.
+func (f *fork) holdRoll(fault func()) {
+	f.approveAndPause()
+	fault()
+	time.Sleep(30 * time.Second) // a session expires
+}
+
+func TestOverride_CoversOnlyItsSituation(t *testing.T) {
+	t.Parallel()
+	overrideCrash := func(f *fork) {
+		f.holdRoll(func() { f.c.Crash(4, true) })
+		f.override(gates.NoOtherDown, gates.ISRFull, gates.ISRWithout)
+	}
+	crashAgain := func(f *fork) {
+		f.c.Repair(4)
+		time.Sleep(time.Minute)
+		f.end()
+		f.c.Crash(4, true)
+		time.Sleep(30 * time.Second)
+		f.stopsNothing(func() { f.restart(); f.give(orchestrate.Resume) })
+		for _, g := range f.m.Status().Gates {
+			if g.Accepted {
+				f.t.Errorf("%s is still overridden", g.Name)
+			}
+		}
+	}
+	deny := func([]int32) (int, string) { return 1, "not now" }
+	withGateCommand := func(f *fork) {
+		f.c.SetGateCommand(deny)
+		f.restart(func(m *config.Migration) { m.Gates.Command = []string{"check"} })
+		f.approve("ann", time.Time{})
+	}
+	worldAt(t, "hybrid").forkEach(t, map[string]func(*fork){
+		"ends with its fault": func(f *fork) { overrideCrash(f); crashAgain(f) },
+		"declare-lost ends with the return": func(f *fork) {
+			f.holdRoll(func() { f.lose(4) })
+			crashAgain(f)
+		},
+		"ends when another replica fails": func(f *fork) {
+			overrideCrash(f)
+			f.stopsNothing(func() { f.c.Lag(2, true); time.Sleep(5 * time.Second); f.give(orchestrate.Resume) })
+		},
+		"ends with its plan": func(f *fork) {
+			withGateCommand(f)
+			f.override(gates.OwnCommand)
+			f.expect("the restart", func(s status.Status) bool { return len(s.BrokersIn(cluster.KRaft)) == 1 })
+			f.give(orchestrate.Pause)
+			f.expect("the pause", hasRunStatus(status.Paused))
+			f.stopsNothing(func() { f.revert(cluster.Load) })
+		},
+		"is withdrawn": func(f *fork) {
+			overrideCrash(f)
+			f.as("ann", orchestrate.Command{Verb: orchestrate.Withdraw, Accept: gates.NoOtherDown})
+			f.stopsNothing(func() { f.give(orchestrate.Resume) })
+		},
+		"declares no broker lost": func(f *fork) {
+			f.holdRoll(func() { f.c.Crash(4, true) })
+			f.override(gates.NoOtherDown)
+			if slices.ContainsFunc(f.m.Status().Nodes, func(n status.Node) bool { return n.Lost }) {
+				f.t.Error("a broker is lost")
+			}
+		},
+		"hides no outage": func(f *fork) {
+			f.holdRoll(func() { f.lose(4) })
+			f.override(gates.ISRWithout)
+			f.c.LoadSlowly(1, time.Minute)
+			f.give(orchestrate.Resume)
+			f.expect("the alert", func(s status.Status) bool {
+				return slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == status.UnderMinISR })
+			})
+		},
+		"applies with the digest of the running plan": func(f *fork) {
+			withGateCommand(f)
+			s := f.expect("the gate", func(s status.Status) bool { return gateReads(s, gates.OwnCommand, "fail") })
+			f.as("ann", orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.OwnCommand, Reason: "known", Digest: s.Plan.Digest})
+			f.expect("the restart", func(s status.Status) bool { return len(s.BrokersIn(cluster.KRaft)) == 1 })
+		},
+	})
+}
+
+func TestOverride_OfAFindingComesWithItsApprovalAndStays(t *testing.T) {
+	t.Parallel()
+	worldAt(t, "initial").fork(t, func(f *fork) {
+		digest := f.m.Status().Plan.Digest
+		f.c.SetPreflight(facts.Preflight{Blocks: []facts.Blocking{{Code: "MIG379", Text: "the trial failed"}}})
+		c := orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.PreflightUse, Reason: "rehearsed", Digest: "stale"}
+		_ = requireRefusal(f.t, doAsApprover(f.t, f.run, "ann", c), "stale-digest")
+		if f.entries(record.KindAccepted) > 0 {
+			f.t.Fatal("the rejected command left its override")
+		}
+		c.Digest = digest
+		f.as("ann", c)
+		if got := f.expect("the next plan", isOffered("load")).Overrides; len(got) != 1 || !got[0].Lasting || got[0].By != "ann" {
+			f.t.Errorf("the overrides are %+v", got)
+		}
+	})
+}

@@ -1,0 +1,116 @@
+package orchestrate_test
+
+import (
+	"testing"
+	"time"
+
+	"migrator/internal/base/calendar"
+	"migrator/internal/config"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+)
+
+func (f *fork) loseMajority() {
+	f.c.Crash(3001, false)
+	f.c.Crash(3002, false)
+	time.Sleep(time.Minute)
+	f.c.Heal()
+}
+
+func TestUnusedApproval_EndsWhenTheSituationChanges(t *testing.T) {
+	t.Parallel()
+	tests := map[string]func(*fork){}
+	approvals := map[string]func(*fork){
+		"paused plan": (*fork).approveAndPause,
+		"open step": func(f *fork) {
+			f.approve("ann", time.Time{})
+			f.expect("the first restart", func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.Roll })
+			f.give(orchestrate.Pause)
+		},
+		"scheduled": func(f *fork) { f.approve("ann", time.Now().Add(45*time.Second)) },
+		"first approval": func(f *fork) {
+			f.restart(withTwoApprovals)
+			f.approve("ann", time.Time{})
+		},
+	}
+	changes := map[string]func(*fork){
+		"lost majority": (*fork).loseMajority,
+		"min ISR outage": func(f *fork) {
+			f.c.Lag(2, true)
+			f.c.Lag(3, true)
+			time.Sleep(4 * time.Second) // seen, but not yet an alert
+		},
+		"two approvals": func(f *fork) { f.restart(withTwoApprovals) },
+		"longer soak": func(f *fork) {
+			f.restart(func(m *config.Migration) {
+				m.Soaks = []config.Soak{{Phase: cluster.DualWrite, Duration: time.Minute}}
+			})
+		},
+	}
+	for approval, give := range approvals {
+		for change, happen := range changes {
+			if approval == "first approval" && change == "two approvals" {
+				continue
+			}
+			tests[approval+"/"+change] = func(f *fork) {
+				f.stopsNothing(func() { give(f); happen(f); f.give(orchestrate.Resume) })
+				frozen, hooked := f.c.Frozen()
+				if s := f.m.Status(); s.Canceled == nil || s.Approvals.Pending() {
+					f.t.Fatalf("the approval is still valid: %s", s.Detail)
+				}
+				if frozen || len(hooked) > 0 {
+					f.t.Errorf("the hooks were not undone: frozen %t, nodes %v", frozen, hooked)
+				}
+				f.c.Heal()
+				f.restart(func(m *config.Migration) { m.Approvals = 1 })
+				f.reach(hasRunStatus(status.Finished))
+			}
+		}
+	}
+	worldAt(t, "finalize").forkEach(t, tests, "first approval/lost majority", "open step/min ISR outage", "paused plan/two approvals", "paused plan/longer soak")
+}
+
+func TestUncommittedFinalize_IsTreatedLikeAScheduledPlan(t *testing.T) {
+	t.Parallel()
+	heldBy := func(windows *config.Windows, unapplied string) func(*fork) {
+		return func(f *fork) {
+			f.approveAndPause()
+			f.stopsNothing(func() { f.m.Reconfigure(windows, unapplied); f.give(orchestrate.Resume) })
+			f.m.Reconfigure(nil, "")
+			f.expect("the end, without another approval", hasRunStatus(status.Finished))
+		}
+	}
+	frozen := daily(false, 0, 120)
+	frozen.Freezes = []calendar.Dates{{First: minute(0), Last: minute(0)}}
+	worldAt(t, "finalize").forkEach(t, map[string]func(*fork){
+		"freeze date":      heldBy(frozen, ""),
+		"unapplied change": heldBy(nil, "a change needs a restart"),
+		"withdraw": func(f *fork) {
+			f.approveAndPause()
+			f.stopsNothing(func() { f.give(orchestrate.Withdraw); f.give(orchestrate.Resume) })
+			f.expect("a new offer", isOffered("finalize"))
+		},
+		"missed start time": func(f *fork) {
+			f.approve("ann", time.Now().Add(10*time.Second))
+			f.expect("the start", executing)
+			f.give(orchestrate.Pause)
+			f.end()
+			time.Sleep(2 * time.Hour)
+			f.stopsNothing(func() { f.restart(); f.give(orchestrate.Resume) })
+		},
+		"approval during an outage": func(f *fork) {
+			digest := f.m.Status().Plan.Digest
+			f.c.Lag(2, true)
+			f.c.Lag(3, true)
+			_ = requireRefusal(f.t, doAsApprover(f.t, f.run, "ann", orchestrate.Command{Verb: orchestrate.Advance, Digest: digest}), "gates")
+		},
+		"not after the first controller": func(f *fork) {
+			f.approve("ann", time.Time{})
+			f.expect("the first stop", func(s status.Status) bool { return s.Step != nil && s.Step.StoppedNode() })
+			f.restart(withTwoApprovals)
+			f.expect("the end, without another approval", hasRunStatus(status.Finished))
+		},
+	})
+}
