@@ -25,6 +25,7 @@ import (
 // The data directories in testdata/datadirs-COMMIT.zip were written by that commit:
 // each by pauseInRoll with these options, and "large" by resting with 400 brokers.
 // In "incidents", ZooKeeper was then down for 40 s, and the service stopped while a controller was down.
+// In "overrides", broker 3 then crashed, three gates were overridden, and the broker recovered.
 var pausedFixtures = []struct {
 	commit, dir, plan string
 	options           simcluster.Options
@@ -33,6 +34,7 @@ var pausedFixtures = []struct {
 	{"ad08a1c9", "migration", "hybrid", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second}},
 	{"ad08a1c9", "mirror", "hybrid", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second}},
 	{"4da5cd6d", "incidents", "hybrid", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second}},
+	{"dee25b82", "overrides", "hybrid", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second}},
 	{"6685811", "upgrade", "upgrade", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second, From: "3.7.2", To: "4.1.1", Route: config.Express}},
 }
 
@@ -193,4 +195,21 @@ func TestDataDirectoryOf4da5cd6d_KeepsItsIncidents(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
+}
+
+func TestReleasedDataDirectory_EndsItsOutdatedOverrides(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sim := simcluster.New(simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second})
+		pauseInRoll(t, sim, t.TempDir(), "hybrid")
+		sim.ForgetJournal()
+		time.Sleep(5 * time.Minute) // virtual: the fixture's last entry is in the past
+		opened := 0
+		polled := serveUntil(t, sim, unpackFixture(t, "dee25b82", "overrides"), func(_ *orchestrate.Machine, st status.Status) bool {
+			opened = max(opened, len(st.Overrides))
+			return st.ObservedAt != nil
+		})
+		if opened != 2 || len(polled.Overrides) > 0 { // the third one had declared the broker lost
+			t.Errorf("%d overrides were read, and %+v are left on a healthy cluster", opened, polled.Overrides)
+		}
+	})
 }
