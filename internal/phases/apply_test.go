@@ -92,7 +92,7 @@ func TestApplyRecordsWhatEachEntrySays(t *testing.T) {
 			func(s record.State) any { return s.Paused }, false},
 		{"an acceptance covers exactly its subjects", func(b *story) *story {
 			return b.add(record.KindAccepted, record.Body{Accepted: &record.Accepted{Gate: gates.ISRFull, Subjects: []string{"orders-1"}}})
-		}, func(s record.State) any { return s.Accepted }, []gates.Acceptance{{Gate: gates.ISRFull, Subjects: []string{"orders-1"}}}},
+		}, func(s record.State) any { return s.Accepted }, []gates.Acceptance{{Gate: gates.ISRFull, Subjects: []string{"orders-1"}, Seq: 1, At: time.Date(2026, 3, 1, 12, 0, 1, 0, time.UTC), By: "alice"}}},
 		{"the soak clock is the newest entry", func(b *story) *story {
 			return b.add(record.KindSoak, record.Body{Soak: &record.Soak{Elapsed: time.Second}}).add(record.KindSoak, record.Body{Soak: &record.Soak{Elapsed: time.Minute}})
 		}, func(s record.State) any { return s.Soak.Elapsed }, time.Minute},

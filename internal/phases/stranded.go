@@ -22,8 +22,8 @@ func Stranded(s record.State, snap facts.Snapshot, inv cluster.Inventory) (ids [
 	// While the quorum is in charge, a KRaft broker has to pass through migration mode.
 	twoRestarts := target == cluster.Load || holder.KRaft() && len(s.Down) == 0
 	for _, n := range inv.Brokers {
-		if !s.Reverting() && s.VoidedRevert == "" && !joinedLate(s, n.ID) {
-			continue // a change to any other broker is drift
+		if !s.Reverting() && !missedRevert(s, n.ID, snap.API[n.ID].Known()) {
+			continue
 		}
 		var needed cluster.Mode
 		switch mode := expectedMode(s, snap, n); {
@@ -53,9 +53,10 @@ func RevertTarget(s record.State) cluster.Phase {
 	}
 }
 
-func joinedLate(s record.State, id int32) bool {
-	listedAfterRevert := s.Files[id] == "" && !s.RevertedAt.IsZero()
-	return s.Returned[id] || listedAfterRevert
+// missedRevert tells a broker that an earlier revert did not reach from one that has drifted.
+func missedRevert(s record.State, id int32, responds bool) bool {
+	unknownSinceRevert := !s.RevertedAt.IsZero() && (s.Files[id] == "" || !responds)
+	return s.VoidedRevert != "" || s.Returned[id] || unknownSinceRevert
 }
 
 // plannedModes returns the modes in which the remaining steps of a revert start each broker.

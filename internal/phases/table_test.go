@@ -15,6 +15,7 @@ import (
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
+	"migrator/internal/phases/restartorder"
 )
 
 func TestEveryPhaseIsReachedFromTheOneBefore(t *testing.T) {
@@ -104,6 +105,7 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 	}
 	users := facts.Log{Image: kraftlog.Image{Carried: kraftlog.Settings{{Kind: kraftlog.Scram, Name: "app"}: {"SCRAM-SHA-256": "x"}}}}
 	use("after a roll", doneOf(record.State{}, plan.Step{Kind: plan.Roll, Mode: cluster.KRaft, Done: []string{gates.SettingsInForce}}, facts.Snapshot{Log: facts.Known(users, "log", time.Now())}, cluster.Inventory{}))
+	use("the handover", restartorder.GatesBefore(record.State{}, plan.Step{Kind: plan.Znodes}))
 	use("a step that installs", []string{gates.VersionReached})
 	use("the last batch of load", []string{gates.OthersReady})
 	for name, used := range names {

@@ -155,7 +155,8 @@ type view struct {
 func downMode(s facts.Snapshot, id int32, state record.State) (cluster.Mode, bool) {
 	running, known := s.Running[id].Get()
 	file, _ := s.Files[id].Get()
-	outsidePlan := state.Returned[id] || len(state.Down) > 0 && state.Files[id] == ""
+	newcomer := state.Files[id] == "" || state.Run == nil
+	outsidePlan := state.Returned[id] || len(state.Down) > 0 && newcomer
 	if !known || running && !outsidePlan {
 		return "", false
 	}

@@ -76,12 +76,15 @@ func (x *runner) onlyStarts(d phases.Decision) phases.Decision {
 	if d.Verb != phases.Act || d.Restore || x.eval.planConflict() == "" {
 		return d
 	}
-	writeInDoubt := func(a plan.Action) bool { return a.Kind == plan.Write && x.rec.state.Run.Actions[a.ID].Running }
-	if slices.ContainsFunc(d.Actions, writeInDoubt) { // otherwise its file would count as an edit
+	down := x.rec.state.StoppedByUs()
+	// An unrecorded write would count as an edit, and Decide handles no failed start while an outcome is missing.
+	needsOutcome := func(a plan.Action) bool {
+		return x.rec.state.Run.Actions[a.ID].Running && (len(down) > 0 || a.Kind == plan.Write)
+	}
+	if slices.ContainsFunc(d.Actions, needsOutcome) {
 		d.Restore = true
 		return d
 	}
-	down := x.rec.state.StoppedByUs()
 	var out []plan.Action
 	for _, a := range d.Step.Actions {
 		if a.Kind == plan.Start && a.Node != nil && slices.Contains(down, *a.Node) || a.Kind == plan.RunDrill && x.rec.state.Drilling() {
