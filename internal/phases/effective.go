@@ -27,7 +27,8 @@ func EffectiveConfigs(step plan.Step, snap facts.Snapshot, contents planner.Cont
 		if a.Kind != plan.Write || a.Node == nil {
 			continue
 		}
-		if list, ok := snap.Settings[*a.Node].Get(); ok {
+		// The last report of an unreachable broker may be from an earlier process, with another file.
+		if list, ok := snap.Settings[*a.Node].Get(); ok && snap.API[*a.Node].Known() {
 			reported[*a.Node] = list
 		}
 		file, _ := snap.Files[*a.Node].Get()

@@ -34,6 +34,7 @@ func TestEffectiveConfigs_RecordsRewrittenKeys(t *testing.T) {
 	id := int32(1)
 	step := plan.Step{Done: []string{gates.SettingsInForce}, Mode: cluster.KRaft, Actions: []plan.Action{{Kind: plan.Write, Node: &id, After: "new"}}}
 	snap := facts.Snapshot{
+		API:      map[int32]facts.Fact[facts.API]{1: facts.Known(facts.API{}, "test", time.Time{})},
 		Files:    map[int32]facts.Fact[facts.File]{1: facts.Known(facts.File{Exists: true, Content: []byte("broker.id=1\nlog.retention.hours=24\nzookeeper.connect=zk:2181\n")}, "test", time.Time{})},
 		Settings: map[int32]facts.Fact[[]facts.Setting]{1: facts.Known([]facts.Setting{{Name: "log.retention.hours", Value: "24", Source: "static"}}, "test", time.Time{})},
 	}
