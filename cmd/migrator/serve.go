@@ -50,7 +50,7 @@ configuration errors. The systemd unit sets it to 78.`,
 			if err := checkDirectories(p.DataDir, mirrorDir); err != nil {
 				return err
 			}
-			hangups := make(chan os.Signal, 1) // a standby keeps one for its takeover
+			hangups := make(chan os.Signal, 1)
 			signal.Notify(hangups, syscall.SIGHUP)
 			defer signal.Stop(hangups)
 			file, users, err := loadToServe(cmd, path)
@@ -58,18 +58,20 @@ configuration errors. The systemd unit sets it to 78.`,
 				return err
 			}
 			log := newLog(cmd, p.LogLevel)
-			options := service.Options{File: file, DataDir: p.DataDir, Mirror: mirrorDir, Log: log}
+			load := func() (config.File, []config.User, error) { return loadToServe(cmd, file.Path) }
+			current := &serving.Configuration{File: file, Users: users, Token: p.Token, Load: load, Log: log}
+			options := service.Options{File: file, DataDir: p.DataDir, Mirror: mirrorDir, Log: log, Reread: current.Reread, Hangups: hangups}
 			if mirrorDir != "" {
 				if proceed, err := standBy(cmd, options); !proceed {
 					return err
 				}
 			}
+			options.File, options.Rejected = current.File, current.Rejected
 			svc, err := service.Open(options)
 			if err != nil {
 				return err
 			}
-			load := func() (config.File, []config.User, error) { return loadToServe(cmd, file.Path) }
-			return runService(cmd, svc, serving.Options{Listen: p.Listen, Token: p.Token, Users: users, Pages: file.Service, Log: log, Hangups: hangups, Load: load, Listening: func(url string) {
+			return runService(cmd, svc, serving.Options{Listen: p.Listen, Token: p.Token, Users: current.Users, Pages: current.File.Service, Rejected: current.Rejected, Log: log, Hangups: hangups, Load: load, Listening: func(url string) {
 				log.Info("serving", "url", url, "data", p.DataDir, "migrations", len(svc.Names()))
 				if isTerminal(cmd.OutOrStdout()) {
 					greet(cmd.OutOrStdout(), url)

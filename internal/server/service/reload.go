@@ -53,6 +53,13 @@ func (s *Service) ReloadRejected() {
 	_, _ = s.request(nil) // it fails only if the service is stopping
 }
 
+func (s *Service) holdForRejectedFile() {
+	for _, r := range s.all() {
+		r.hold, r.proposal.Others = "the last reload of migrations.yaml was rejected", []string{rejectedNote}
+		r.configure()
+	}
+}
+
 func (s *Service) request(file *config.File) (Changes, error) {
 	r := reloadRequest{file, make(chan reloaded, 1)}
 	select {
@@ -66,10 +73,7 @@ func (s *Service) request(file *config.File) (Changes, error) {
 
 func (s *Service) reload(l *runState, file *config.File) reloaded {
 	if file == nil {
-		for _, r := range s.all() {
-			r.hold, r.proposal.Others = "the last reload of migrations.yaml was rejected", []string{rejectedNote}
-			r.configure()
-		}
+		s.holdForRejectedFile()
 		return reloaded{}
 	}
 	var c Changes

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -35,6 +36,12 @@ type Options struct {
 	Mirror    string // a directory on another volume; empty: none
 	Log       *slog.Logger
 	Failpoint func(orchestrate.Boundary, plan.Action) // nil outside tests
+	// Rejected means that File is outdated, because the current one is invalid. See ReloadRejected.
+	Rejected bool
+	// Reread returns the last valid configuration to a standby; nil: File never changes.
+	Reread func() config.File
+	// Hangups each make a standby call Reread.
+	Hangups <-chan os.Signal
 	// ServerLog replaces the log files of simulated nodes.
 	ServerLog func(name string, id int32, most int) []string
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 
@@ -24,6 +25,8 @@ const (
 	alertAfter = 10 * time.Second
 	// unfitFor is how long a process that has failed, as the owner or at a takeover, makes no offer.
 	unfitFor = 5 * time.Minute
+	// rereadEvery is how often a standby reads its configuration while the owner is silent.
+	rereadEvery = time.Minute
 	// crashLoop is the number of short runs in a row that a standby reports.
 	crashLoop = 3
 )
@@ -32,7 +35,7 @@ const (
 // the mirror, or after a takeover. That needs two signs that the owner is gone:
 // its heartbeat in the mirror has stopped, and its locks in ZooKeeper are free.
 func Standby(ctx context.Context, o Options) error {
-	s := &standby{pair: mirror.Pair{Mirror: o.Mirror, Data: o.DataDir, Known: known}, file: o.File}
+	s := &standby{pair: mirror.Pair{Mirror: o.Mirror, Data: o.DataDir, Known: known}, file: o.File, load: o.Reread}
 	alerts := &notify.Unmanaged{File: o.File, DataDir: o.DataDir, Log: o.Log}
 	defer alerts.Stop()
 	defer s.discard()
@@ -42,6 +45,16 @@ func Standby(ctx context.Context, o Options) error {
 			logged = why.Error()
 			o.Log.Info("standby: waiting", "mirror", o.Mirror, "why", logged)
 		}
+		select {
+		case <-o.Hangups:
+			s.reread()
+		default:
+		}
+		if !slices.EqualFunc(alerts.File.Migrations, s.file.Migrations, sameReceivers) {
+			alerts.Stop()
+			alerts.File = s.file
+		}
+		s.waited = true
 		alerts.Report(ctx, s.unmanaged(why))
 		return sleep.For(ctx, standbyPoll)
 	}
@@ -50,6 +63,9 @@ func Standby(ctx context.Context, o Options) error {
 		if err = s.follow(ctx); err == nil {
 			o.Log.Info("standby: took over", "mirror", o.Mirror)
 		}
+	}
+	if err == nil && s.waited {
+		s.reread()
 	}
 	if err == nil {
 		_ = s.pair.CountStart() // the status reports a mirror that cannot be written
@@ -61,6 +77,10 @@ type standby struct {
 	pair mirror.Pair
 	file config.File
 	wait func(why error) error // for the next poll
+
+	load     func() config.File
+	waited   bool      // since the file was read
+	rereadAt time.Time // zero until the owner is silent
 
 	beat      string
 	beatAt    time.Time
@@ -79,6 +99,16 @@ type stuckError struct {
 var errCrashLoop = &stuckError{cause: "the active service exits soon after each start", remedy: "stop it, so that the standby can take over"}
 
 func (e *stuckError) Error() string { return e.cause + "; " + e.remedy }
+
+func (s *standby) reread() {
+	if s.load != nil {
+		s.file, s.waited = s.load(), false
+	}
+}
+
+func sameReceivers(a, b config.Migration) bool {
+	return a.Name == b.Name && reflect.DeepEqual(a.Notify, b.Notify)
+}
 
 func (s *standby) discard() {
 	if s.candidate != nil {
@@ -111,7 +141,7 @@ func (s *standby) try(ctx context.Context) error {
 		return err
 	}
 	if beat != s.beat {
-		s.beat, s.beatAt = beat, time.Now()
+		s.beat, s.beatAt, s.rereadAt = beat, time.Now(), time.Time{}
 		s.discard()
 	}
 	if active, _ := s.pair.Active(); active && !s.pair.Missing() { // by `migrator take-over`; after an error, the next try asks again
@@ -119,6 +149,10 @@ func (s *standby) try(ctx context.Context) error {
 	}
 	if time.Since(s.beatAt) < mirror.Silence {
 		return cmp.Or(s.prepare(), fmt.Errorf("the active service has not been silent for %s", mirror.Silence))
+	}
+	if time.Since(s.rereadAt) > rereadEvery { // the locks to check are those of the current clusters
+		s.reread()
+		s.rereadAt = time.Now()
 	}
 	if s.candidate == nil {
 		if s.candidate, err = s.pair.Restore(); err != nil {

@@ -34,6 +34,9 @@ func OpenWith(o Options, connect Connect) (*Service, error) {
 	if _, err := s.add(o.File, o.File.Migrations); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
+	if o.Rejected {
+		s.holdForRejectedFile()
+	}
 	return s, nil
 }
 

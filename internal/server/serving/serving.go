@@ -29,6 +29,8 @@ type Options struct {
 	// Hangups each reload the configuration with Load; nil: it is never reloaded.
 	Hangups <-chan os.Signal
 	Load    func() (config.File, []config.User, error)
+	// Rejected means that the service starts with an outdated configuration.
+	Rejected bool
 }
 
 // ErrCutShort ends the process while nodes may be down by our hand.
@@ -45,6 +47,7 @@ func Run(ctx context.Context, svc *service.Service, o Options) error {
 	if err != nil {
 		return errors.Join(err, svc.Close())
 	}
+	server.Reloaded(!o.Rejected)
 	o.Listening(server.URL())
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
