@@ -20,6 +20,10 @@ func (j *recorder) stopClock() {
 
 // account advances the soak clock by one snapshot. The clock is paused during a drill.
 func (j *recorder) account(s facts.Snapshot, judgement gates.Judgement, pollGap time.Duration, now time.Time) {
+	if required, changed := phases.RequiredSoak(j.state, j.cfg); changed {
+		j.clock.Required, j.clock.Interruption = required, ""
+		j.append(record.KindSoak, service, j.clock.Entry(record.KindSoak))
+	}
 	if step, ok := j.state.OpenStep(); ok && step.Kind == plan.DrillStep {
 		j.clock = phases.AfterDrill(j.clock, s)
 		return

@@ -239,7 +239,7 @@ func openDetail(in Input, step plan.Step) string {
 	case len(in.Busy) > 0:
 		return " (" + strings.Join(in.Busy, ", ") + ")"
 	case step.Kind == plan.SoakEnd && in.Clock.PausedBecause == "" && in.Judgement.Set(phases.SoakSet).Passing:
-		return fmt.Sprintf(" (%s of %s)", in.Clock.Elapsed.Round(time.Second), in.State.Run.Plan.Limits.Soak)
+		return fmt.Sprintf(" (%s of %s)", in.Clock.Elapsed.Round(time.Second), in.Clock.Target(in.State.Run.Plan))
 	case in.Decision.Verb == phases.Wait && in.Decision.Why != "":
 		return "; waiting: " + in.Decision.Why
 	default:

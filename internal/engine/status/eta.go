@@ -27,7 +27,7 @@ func eta(in Input) *float64 {
 			sec = pace
 		}
 		if st.Kind == plan.SoakEnd && in.State.Run != nil {
-			rest := max(in.State.Run.Plan.Limits.Soak-in.Clock.Elapsed, 0).Seconds()
+			rest := max(in.Clock.Target(in.State.Run.Plan)-in.Clock.Elapsed, 0).Seconds()
 			sec = &rest
 		}
 		if st.Kind == plan.SoakEnd && in.State.Run == nil && in.Offer != nil {

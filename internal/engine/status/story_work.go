@@ -31,7 +31,7 @@ func describeOffer(in Input, p plan.Plan, problems []Problem) Story {
 		out.Headline = fmt.Sprintf("Ready to start the dual-write soak (%s, with controller failover drills).", formatDuration(p.Limits.Soak))
 	case "finalize":
 		out.Headline, out.Why, out.ToDo = "Ready to finalize the migration. This cannot be reverted.", "the soak and the failover drills have passed", "Review the plan, then confirm it with the name of the migration."
-		out.Act = act("advance", "Finalize", "migrator advance "+in.Name+" --confirm "+in.Name)
+		out.Act = act("advance", "Finalize", "migrator advance "+in.Name)
 	default:
 		out.Headline = "Ready to run the plan " + p.Called() + "."
 	}
@@ -127,7 +127,7 @@ func describeStep(in Input, step plan.Step) Story {
 	case plan.Elect:
 		out.Headline = "Electing the preferred partition leaders."
 	case plan.SoakBegin, plan.SoakEnd:
-		out.Headline = fmt.Sprintf("Soak in progress: %s of %s.", humanize.Age(in.Clock.Elapsed), humanize.Age(in.State.Run.Plan.Limits.Soak))
+		out.Headline = fmt.Sprintf("Soak in progress: %s of %s.", humanize.Age(in.Clock.Elapsed), humanize.Age(in.Clock.Target(in.State.Run.Plan)))
 		if in.Clock.PausedBecause == "" {
 			out.Headline += " All gates pass."
 		} else {

@@ -47,11 +47,12 @@ type Event struct {
 
 // builder replays journal entries into events.
 type builder struct {
-	events      []Event
-	plan        plan.Plan
-	open        *step
-	suspended   *builder // saves plan and open while a single-broker plan runs
-	pauseReason string   // why the soak clock is paused
+	events       []Event
+	plan         plan.Plan
+	open         *step
+	suspended    *builder // saves plan and open while a single-broker plan runs
+	soakRequired time.Duration
+	pauseReason  string // why the soak clock is paused
 }
 
 // List converts journal entries to events, oldest first.
@@ -197,12 +198,14 @@ func (t *builder) addSoak(e record.Event) {
 		t.addEvent(e, Said, s.PauseReason().String(), "the soak clock is paused")
 	case s.Elapsed >= s.Required:
 		t.addEvent(e, Done, "", "completed a soak of %s", formatDuration(s.Elapsed))
+	case s.HasLeader && t.soakRequired != 0 && s.Required != t.soakRequired:
+		t.addEvent(e, Said, "", "the required soak time changed to %s", formatDuration(s.Required))
 	case s.RestartedBecause != "":
 		t.addEvent(e, Said, s.ResetReason().String(), "the soak was reset")
 	case s.Elapsed == 0:
 		t.addEvent(e, Said, "", "the soak started: %s required", formatDuration(s.Required))
 	}
-	t.pauseReason = s.PausedBecause
+	t.pauseReason, t.soakRequired = s.PausedBecause, s.Required
 }
 
 // addSoakClock adds an event for a periodic clock entry only if the clock paused or resumed.

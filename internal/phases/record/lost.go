@@ -31,5 +31,9 @@ func (s State) Work(step plan.Step) []plan.Action {
 	return slices.DeleteFunc(slices.Clone(step.Actions), func(a plan.Action) bool { return a.Node != nil && s.leavesOut(*a.Node) })
 }
 
-// Did says that the plan of that name was done in this attempt.
-func (s State) Did(name string) bool { return !s.Completed[name].At.IsZero() }
+// Did says that the plan of that name was done in this attempt. A plan whose soak was
+// lengthened afterward must run again, because the soak clock runs only during that plan.
+func (s State) Did(name string) bool {
+	soakTooShort := s.Soak != nil && string(s.Soak.Phase) == name && s.Soak.Elapsed < s.Soak.Required
+	return !s.Completed[name].At.IsZero() && !soakTooShort
+}
