@@ -45,7 +45,7 @@ func NewRevertPage(s status.Status, to cluster.Phase, p *status.Plan, why string
 	}
 	if p != nil {
 		out.Digest, out.FirstApproval = p.Digest, firstApproval(s, true)
-		out.Command = "migrator revert " + s.Name + " --to " + string(to) + " --digest " + p.Digest + " --confirm " + s.Name
+		out.Command = "migrator revert " + s.Name + " --to " + string(to) + " --digest " + p.Digest
 	}
 	return out
 }

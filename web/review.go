@@ -32,6 +32,11 @@ func NewReviewPage(wave int, r waves.Review, denied map[string]string) ReviewPag
 			out.Outliers += len(g.Clusters)
 		}
 	}
+	for _, m := range r.Members() {
+		if denied[m.Name] != "" { // the form has no checkbox for it
+			out.Command += " --except " + m.Name
+		}
+	}
 	allowed := slices.DeleteFunc(r.Members(), func(m waves.Member) bool { return denied[m.Name] != "" })
 	out.FirstOfTwo = slices.ContainsFunc(allowed, func(m waves.Member) bool { return m.Approvals > 1 })
 	switch {

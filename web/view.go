@@ -224,7 +224,7 @@ func phaseOf(s status.Status) string {
 // commands: the one possible action, or why there is none.
 func commands(s status.Status) Commands {
 	c := Commands{Pause: "migrator pause " + s.Name, Resume: "migrator resume " + s.Name, Retry: "migrator retry " + s.Name,
-		Drill: "migrator migration drill " + s.Name + " --kind clean"}
+		Drill: "migrator migration drill " + s.Name}
 	switch s.RunStatus { // a plan that waits for a word needs no other hold
 	case status.Executing:
 		c.CanPause, c.PauseWhen = !s.Pausing, "Pause at the next safe point"
@@ -256,9 +256,6 @@ func commands(s status.Status) Commands {
 	}
 	c.CanAdvance, c.Ask = true, s.Plan.Final()
 	c.Advance = fmt.Sprintf("migrator advance %s --digest %s", s.Name, s.Plan.Digest)
-	if c.Ask {
-		c.Advance += " --confirm " + s.Name
-	}
 	return c
 }
 
@@ -267,7 +264,7 @@ func gate(g status.Gate, name string, now time.Time) Gate {
 	if g.Pending {
 		out.Verdict, out.Icon, out.ToDo = "waiting", icon("running"), ""
 	} else if g.Kind == "availability" && g.Verdict == "fail" && len(g.Subjects) > 0 && !g.Accepted {
-		out.Accept = fmt.Sprintf("migrator gate override %s --gate %s --reason TEXT", name, g.Name)
+		out.Accept = fmt.Sprintf("migrator gate override %s --gate %s", name, g.Name)
 	}
 	return out
 }

@@ -69,7 +69,7 @@ func advance(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) 
 	if f.order.Reason != "" && f.order.Accept == "" {
 		return usagef("--reason requires --accept")
 	}
-	if f.at != "" {
+	if cmd.Flags().Changed("at") {
 		var err error
 		if f.order.At, err = parseStart(f.at); err != nil {
 			return err
@@ -82,7 +82,7 @@ func advance(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) 
 		}
 	}
 	f.order.Actor = whoAmI()
-	if err := c.Advance(cmd.Context(), name, f.order); err != nil {
+	if err := sendConfirmed(cmd, c.Advance, name, f, "This plan cannot be undone."); err != nil {
 		return explain(cmd, c, name, err)
 	}
 	now, err := c.Status(cmd.Context(), name)

@@ -54,7 +54,7 @@ func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) e
 	if f.order.Digest != "" || f.json { // otherwise it follows the plan, where it is not scrolled away
 		warnAboutRevert(cmd, before.Revert)
 	}
-	err = c.Revert(cmd.Context(), name, f.order)
+	err = sendConfirmed(cmd, c.Revert, name, f, "A revert restarts nodes and may delete znodes.")
 	var refusal *client.Refusal
 	if errors.As(err, &refusal) && refusal.Code == "no-digest" && refusal.Plan != nil {
 		if f.order, err = chooseBack(cmd, name, f, refusal, before.Revert); err == nil {

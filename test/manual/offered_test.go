@@ -32,6 +32,9 @@ func TestOfferedCommandsRunAsPrinted(t *testing.T) {
 		}
 		reply := "yes"
 		if strings.Contains(found[1], "--confirm") {
+			t.Errorf("%s confirms for the operator", found[1])
+		}
+		if strings.Contains(status, "Ready to finalize") {
 			reply = "payments"
 		}
 		run(found[1], reply)

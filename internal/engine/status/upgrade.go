@@ -108,7 +108,7 @@ func describeUpgradeOffer(in Input, entry catalog.Plan, cost string, out Story) 
 	}
 	if entry.Confirm {
 		out.ToDo = "Review the plan, then confirm it with the name of the migration."
-		out.Act = act("advance", catalog.Summary(entry.Name), "migrator advance "+in.Name+" --confirm "+in.Name)
+		out.Act = act("advance", catalog.Summary(entry.Name), "migrator advance "+in.Name)
 	}
 	if entry.Optional {
 		out.Skip = act("skip", "Skip this plan", "migrator migration skip "+in.Name+" --plan "+entry.Name)
