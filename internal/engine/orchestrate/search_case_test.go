@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/gates"
@@ -74,14 +75,17 @@ type searchRun struct {
 	windowEnd    time.Time
 	scheduledFor time.Time
 	troubleUntil time.Time
-	toPlanEnd    bool // the fault matters only to a later step
-	faulty       bool // something has happened to the cluster itself
+	toPlanEnd    bool     // the fault matters only to a later step
+	faulty       bool     // something has happened to the cluster itself
+	tolerated    int32    // the broker whose failure was overridden
+	overrides    []string // the gates
 
 	counting bool // the step has opened, and the position is still ahead
 	entries  []string
 	reached  chan bool // reports whether the first event changed anything
 
 	stepID             atomic.Pointer[string]
+	progressAt         atomic.Pointer[time.Time]
 	stepDone, planDone atomic.Bool
 }
 
@@ -90,16 +94,17 @@ func (c searchCase) run(t *testing.T) (res caseResult) {
 	w := c.scenario.prepared(t)
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(w.at))
-		r := &searchRun{scenario: c.scenario, reached: make(chan bool, 1), hosts: hosts{t: t, c: w.c.Orphan(), cfg: w.c.Migration(), store: w.s.Copy()}}
+		r := &searchRun{scenario: c.scenario, reached: make(chan bool, 1), hosts: hosts{t: t, c: w.c.Orphan(), cfg: c.scenario.migration(w.c), store: w.s.Copy()}}
 		end := int(w.at.Sub(minute(0)).Minutes()) + 6
 		r.windowEnd = minute(end)
-		r.reload(daily(true, 0, end, end+1, 23*60), "")
+		r.reload(daily(!c.scenario.overruns, 0, end, end+1, 23*60), "")
 		r.onEntry = r.follower(c)
 		r.start()
 		defer r.close()
 		if res.redundant = !r.play(c); !res.redundant {
 			r.observe()
 			r.repair()
+			r.conclude(c)
 		}
 		res.entries = r.entries
 		if r.c.Obligations().Excused {
@@ -124,7 +129,8 @@ func (r *searchRun) follower(c searchCase) func(record.Kind, record.Body, bool) 
 		if passed.Load() || kind == record.KindCanary || kind == record.KindSoakClock {
 			return
 		}
-		if step, ok := r.scenario.opens(r.scenario.running, b); !r.counting && (ok || b.Scheduled != nil) {
+		waits := b.Scheduled != nil || b.Agreed != nil
+		if step, ok := r.scenario.opens(r.scenario.running, b); !r.counting && (ok || waits) {
 			r.counting, r.step = true, step
 			r.stepID.Store(&step.ID)
 		}
@@ -139,7 +145,7 @@ func (r *searchRun) follower(c searchCase) func(record.Kind, record.Body, bool) 
 			passed.Store(true)
 			// A command needs the loop, which is waiting for this hook.
 			r.reached <- c.events[0].class == operatorCommand || r.apply(c.events[0])
-		case written && (b.StepDone != nil || b.Approved != nil):
+		case written && (b.StepDone != nil || b.Approved != nil || b.Agreed != nil):
 			passed.Store(true)
 			r.reached <- false
 		}
@@ -158,6 +164,12 @@ func entryName(kind record.Kind, b record.Body) string {
 }
 
 func (r *searchRun) track(b record.Body) {
+	if b.StepDone != nil {
+		r.progressAt.Store(new(time.Now()))
+	}
+	if replaced := b.Approved != nil && b.Approved.Plan.Revert; replaced || b.Plan != nil {
+		r.endOverrides()
+	}
 	switch id := r.stepID.Load(); {
 	case b.Approved != nil && b.Approved.Plan.Called() == "finalize":
 		r.c.ScheduledPlanStarts()
@@ -172,7 +184,11 @@ func (r *searchRun) track(b record.Body) {
 
 func (r *searchRun) apply(e event) bool {
 	r.note("event %s", e.name)
+	r.sent = nil
 	changed := e.apply(r)
+	if changed && e.verb != "" && !slices.Contains(r.sent, e.verb) {
+		r.t.Errorf("the event %s did not send the command %s", e.name, e.verb)
+	}
 	r.faulty = r.faulty || changed && e.class >= nodeEvent
 	return changed
 }
@@ -207,15 +223,21 @@ func (r *searchRun) play(c searchCase) bool {
 	return true
 }
 
-// schedule approves finalize for later. It does not wait for the answer, which an event may prevent.
+// schedule approves finalize for later, or as the first of two users.
+// It does not wait for the answer, which an event may prevent.
 func (r *searchRun) schedule() {
 	p := r.active
 	for !isOffered(r.scenario.plan)(p.m.Status()) {
 		time.Sleep(time.Second)
 	}
-	r.scheduledFor = time.Now().Add(scheduleDelay)
-	r.c.Order(func(o *simcluster.Orders) { o.Finalize, o.Scheduled = true, true; o.ApproveFinalize("alice") })
-	c := orchestrate.Command{Verb: orchestrate.Advance, Actor: "alice", Digest: p.m.Status().Plan.Digest, Confirm: r.cfg.Name, At: r.scheduledFor}
+	if r.cfg.Approvals < 2 {
+		r.scheduledFor = time.Now().Add(scheduleDelay)
+	}
+	r.c.Order(func(o *simcluster.Orders) {
+		o.Finalize, o.Scheduled = true, !r.scheduledFor.IsZero()
+		o.ApproveFinalize(firstUser)
+	})
+	c := orchestrate.Command{Verb: orchestrate.Advance, Actor: firstUser, Role: config.Approver, Digest: p.m.Status().Plan.Digest, Confirm: r.cfg.Name, At: r.scheduledFor}
 	go func() { _ = p.m.Do(p.ctx, c) }()
 }
 
@@ -275,7 +297,7 @@ func memberRunsAgain(st status.Status) bool {
 	})
 }
 
-// repair ends the faults, then the operator's holds, and requires that the step completes.
+// repair ends the faults, then the operator's holds.
 func (r *searchRun) repair() {
 	if r.over() {
 		return
@@ -299,7 +321,19 @@ func (r *searchRun) repair() {
 		r.reload(&open, "")
 		r.resume()
 	}
+}
+
+// conclude requires progress after the repair. Following every case to the end would cost too
+// much, so a general event is followed that far only alone, at the first position of each step.
+func (r *searchRun) conclude(c searchCase) {
+	if c.themed() {
+		r.followAdvice()
+		return
+	}
 	r.complete()
+	if alone := len(c.events) == 1 && c.at.n == 1; alone && !r.c.Obligations().Diverged {
+		r.followAdvice()
+	}
 }
 
 // complete retries and approves until the step is done.
@@ -319,11 +353,7 @@ func (r *searchRun) complete() {
 			return // as the gate advises
 		case time.Now().After(end):
 			r.c.Violate(simcluster.RuleProgress, "the step does not complete after the repair (%s): %s\n%s", st.RunStatus, st.Detail, notPassing(st))
-		case st.RunStatus == status.Blocked && fails(gates.Elections)(st) && r.c.StopByHand(st.Step.Batch[0]):
-			// No controller ran during the restart, so the gate advises another one.
-			r.waitUntil(time.Minute, func() bool { r.c.Restore(); return !fails(gates.Elections)(r.status()) })
-		case fails(gates.TopicIDsStored)(st):
-			_ = repairTopicIDs(r.command) // a rejection shows as a lack of progress
+		case r.followGate(st):
 		case st.RunStatus == status.Blocked && !st.Blocked.Automatic: // the others must end by themselves
 			_ = r.command(orchestrate.Command{Verb: orchestrate.Retry}) // a rejection shows as a lack of progress
 		case st.RunStatus == status.NeedsApproval:

@@ -1,7 +1,8 @@
 package orchestrate_test
 
 import (
-	"errors"
+	"cmp"
+	"slices"
 	"time"
 
 	"migrator/internal/base/calendar"
@@ -26,6 +27,7 @@ const (
 type event struct {
 	name  string
 	class eventClass
+	verb  orchestrate.Verb // the command that it sends, if any
 	// apply reports false if nothing changed, as after a rejected command.
 	apply func(*searchRun) bool
 	// scheduled events apply only while finalize is scheduled.
@@ -35,27 +37,23 @@ type event struct {
 // lastingTrouble is the duration of the fault that precedes a scheduled plan.
 const lastingTrouble = time.Minute
 
-var searchEvents = []event{
-	{name: "pause", apply: (*searchRun).pause},
-	{name: "resume", apply: (*searchRun).resume},
+var searchEvents = slices.Concat(generalEvents, decisionEvents)
+
+var generalEvents = []event{
+	{name: "pause", verb: orchestrate.Pause, apply: (*searchRun).pause},
+	{name: "resume", verb: orchestrate.Resume, apply: (*searchRun).resume},
 	{name: "fleet-commands", apply: (*searchRun).sendFleetCommands},
-	{name: "drill", apply: func(r *searchRun) bool {
+	{name: "drill", verb: orchestrate.Drill, apply: func(r *searchRun) bool {
 		return r.command(orchestrate.Command{Verb: orchestrate.Drill, Kind: "clean"}) == nil
 	}},
-	{name: "withdraw", apply: (*searchRun).withdraw},
-	{name: "retry", apply: func(r *searchRun) bool { return r.command(orchestrate.Command{Verb: orchestrate.Retry}) == nil }},
-	{name: "revert", apply: func(r *searchRun) bool { return r.revert(cluster.Initial) }},
+	{name: "withdraw", verb: orchestrate.Withdraw, apply: (*searchRun).withdraw},
+	{name: "retry", verb: orchestrate.Retry, apply: func(r *searchRun) bool { return r.command(orchestrate.Command{Verb: orchestrate.Retry}) == nil }},
+	{name: "revert", verb: orchestrate.Revert, apply: func(r *searchRun) bool { return r.revert(cluster.Initial) }},
 	{name: "reload", apply: (*searchRun).addFreezeDate},
 	{name: "reload-unapplied", scheduled: true, apply: func(r *searchRun) bool { r.reload(r.cfg.Windows, "nodes"); return true }},
 
 	{name: "sigterm", class: processEvent, apply: (*searchRun).terminate},
-	{name: "kill", class: processEvent, apply: func(r *searchRun) bool {
-		if r.active == nil || r.active.life.Killed() {
-			return false
-		}
-		r.active.kill()
-		return true
-	}},
+	{name: "kill", class: processEvent, apply: (*searchRun).kill},
 	{name: "freeze", class: processEvent, apply: func(r *searchRun) bool {
 		was := r.responsive()
 		r.suspendUntil(time.Now().Add(freezeTime))
@@ -149,6 +147,9 @@ func (r *searchRun) permit(c orchestrate.Command, change func(*simcluster.Orders
 	}
 	r.c.Order(func(o *simcluster.Orders) {
 		o.PausedAt, o.Revert, o.Finalize = before.PausedAt, before.Revert, before.Finalize
+		if c.Verb == orchestrate.Advance {
+			o.Approvers, o.Scheduled = before.Approvers, before.Scheduled
+		}
 	})
 	return false
 }
@@ -159,33 +160,44 @@ func (r *searchRun) resume() bool {
 
 // approve approves the offered plan, for later unless at is zero.
 func (r *searchRun) approve(name, digest string, at time.Time) bool {
-	return r.permit(orchestrate.Command{Verb: orchestrate.Advance, Digest: digest, Confirm: r.cfg.Name, At: at}, func(o *simcluster.Orders) {
+	user := r.nextApprover(digest)
+	return r.permit(orchestrate.Command{Verb: orchestrate.Advance, Actor: user, Digest: digest, Confirm: r.cfg.Name, At: at}, func(o *simcluster.Orders) {
 		o.Revert, o.Finalize, o.Scheduled = false, name == string(cluster.Finalize), !at.IsZero()
 		if o.Finalize {
-			o.ApproveFinalize("alice")
+			o.ApproveFinalize(user)
 		}
 	})
 }
 
+// nextApprover is the second user if the plan has its first approval.
+func (r *searchRun) nextApprover(digest string) string {
+	if r.status().Approvals.Half(digest) {
+		return secondUser
+	}
+	return firstUser
+}
+
 func (r *searchRun) withdraw() bool {
 	shown := r.status().Plan
-	drillWaits := shown != nil && shown.Name == "drill"
+	running := shown != nil && shown.Running // the command then cancels a waiting drill or a pending revert
 	if r.command(orchestrate.Command{Verb: orchestrate.Withdraw}) != nil {
 		return false
 	}
-	if !drillWaits {
-		r.c.Order(func(o *simcluster.Orders) { o.Finalize = false })
+	if !running {
+		r.c.Order(func(o *simcluster.Orders) { o.Finalize, o.Approvers = false, nil })
 	}
 	return true
 }
 
 func (r *searchRun) revert(to cluster.Phase) bool {
 	c := orchestrate.Command{Verb: orchestrate.Revert, To: to}
-	var shown *orchestrate.Refusal
-	if !errors.As(r.command(c), &shown) || shown.Plan == nil {
+	if c.Digest = r.review(c); c.Digest == "" {
 		return false
 	}
-	c.Digest, c.Confirm = shown.Plan.Digest, r.cfg.Name
+	c.Confirm, c.Actor = r.cfg.Name, r.nextApprover(c.Digest)
+	if r.orders().Approvals > 1 && c.Actor == firstUser {
+		return r.requestRevert(c)
+	}
 	if !r.permit(c, func(o *simcluster.Orders) { o.Revert = true }) {
 		return false
 	}
@@ -193,10 +205,24 @@ func (r *searchRun) revert(to cluster.Phase) bool {
 	return true
 }
 
+// requestRevert gives the first of two approvals, which holds a forward plan as a pause does.
+func (r *searchRun) requestRevert(c orchestrate.Command) bool {
+	if r.command(c) != nil {
+		return false
+	}
+	r.c.Order(func(o *simcluster.Orders) {
+		if o.PausedAt.IsZero() && !o.Revert {
+			o.PausedAt = time.Now()
+		}
+	})
+	return true
+}
+
 // reload changes migrations.yaml. A service that is down reads it at its next start.
 func (r *searchRun) reload(w *config.Windows, unapplied string) {
 	if r.active != nil {
 		r.waitUntil(time.Hour, r.responsive)
+		unapplied = cmp.Or(unapplied, r.active.proposed)
 		r.active.m.Reconfigure(w, unapplied)
 	}
 	r.cfg.Windows = w
@@ -210,6 +236,14 @@ func (r *searchRun) addFreezeDate() bool {
 	frozen := *r.cfg.Windows
 	frozen.Freezes = []calendar.Dates{{First: minute(0), Last: minute(0)}}
 	r.reload(&frozen, "")
+	return true
+}
+
+func (r *searchRun) kill() bool {
+	if r.active == nil || r.active.life.Killed() {
+		return false
+	}
+	r.active.kill()
 	return true
 }
 

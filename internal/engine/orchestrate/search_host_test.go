@@ -1,11 +1,15 @@
 package orchestrate_test
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -13,6 +17,7 @@ import (
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
 )
@@ -22,7 +27,10 @@ const (
 	freezeTime   = 25 * time.Second // longer than the lock's session and than gates.max_fact_age
 	stopTimeout  = time.Minute      // from SIGTERM to SIGKILL
 	superviseGap = 500 * time.Millisecond
+	maxEntries   = 2000 // a whole migration has a few hundred
 )
+
+const firstUser, secondUser = "alice", "bob"
 
 // instance is one process of the service.
 type instance struct {
@@ -34,6 +42,9 @@ type instance struct {
 
 	frozenUntil time.Time // zero while it is not suspended
 	termAt      time.Time // zero until SIGTERM
+
+	proposed string      // the reloaded changes that need a new machine
+	replaced atomic.Bool // it has ended to make room for that machine
 }
 
 func (p *instance) kill() {
@@ -54,6 +65,7 @@ type hosts struct {
 	active  *instance         // nil while the service is down
 	all     []*instance
 	startAt time.Time // of the next process
+	sent    []orchestrate.Verb
 
 	mu    sync.Mutex
 	trace []string
@@ -62,6 +74,7 @@ type hosts struct {
 // hookedJournal reports the entries of one process, and hangs while that process is suspended.
 type hookedJournal struct {
 	*simcluster.Store
+	c       *simcluster.Cluster
 	life    *simcluster.Life
 	onEntry func(record.Kind, record.Body, bool)
 }
@@ -72,6 +85,11 @@ func (j hookedJournal) Append(kind, actor string, attempt int, body any, accept 
 		return journal.Entry{}, errKilled
 	}
 	if j.onEntry(record.Kind(kind), body.(record.Body), false); dead() {
+		return journal.Entry{}, errKilled
+	}
+	if j.Len() > maxEntries { // a loop that never waits would stop virtual time, and the test would hang
+		j.c.Violate(simcluster.RuleProgress, "the service repeats journal entries without end")
+		j.life.Kill()
 		return journal.Entry{}, errKilled
 	}
 	e, err := j.Store.Append(kind, actor, attempt, body, accept)
@@ -94,9 +112,11 @@ func (h *hosts) start() {
 	name := fmt.Sprint("service-", len(h.all)+1)
 	p := &instance{life: h.c.Serve(name, h.store), ended: make(chan struct{})}
 	p.ctx, p.cancel = context.WithCancel(context.Background())
-	h.c.Order(func(o *simcluster.Orders) { o.Unapplied = false })
+	h.c.Order(func(o *simcluster.Orders) {
+		o.Unapplied, o.Approvals, o.Soak = false, h.cfg.Approvals, h.cfg.Soak(cluster.DualWrite)
+	})
 	m, err := orchestrate.New(h.cfg, orchestrate.Deps{Observer: p.life, Executor: p.life, Canary: p.life, Lock: p.life, Blobs: h.store,
-		Journal: hookedJournal{h.store, p.life, h.onEntry}, Log: slog.New(slog.DiscardHandler), Now: time.Now, Claim: func(string) error { return nil }})
+		Journal: hookedJournal{h.store, h.c, p.life, h.onEntry}, Log: slog.New(slog.DiscardHandler), Now: time.Now, Claim: func(string) error { return nil }})
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -110,7 +130,8 @@ func (h *hosts) start() {
 			return
 		}
 		h.note("%s exits: %v", name, err)
-		if err == nil && h.c.Obligations().Handover {
+		p.replaced.Store(errors.Is(err, orchestrate.ErrReplace))
+		if (err == nil || p.replaced.Load()) && h.c.Obligations().Handover {
 			h.c.Violate(simcluster.RuleHandover, "%s exits cleanly while the revert has not handed the cluster over", name)
 		}
 	}()
@@ -129,7 +150,10 @@ func (h *hosts) supervise() {
 		}
 	}
 	if h.active != nil && h.active.life.Killed() {
-		h.active, h.startAt = nil, now.Add(downtime)
+		if !h.active.replaced.Load() {
+			h.startAt = now.Add(downtime)
+		}
+		h.active = nil
 	}
 	if h.active == nil && !now.Before(h.startAt) {
 		h.start()
@@ -189,9 +213,10 @@ func (h *hosts) command(c orchestrate.Command) error {
 	h.waitUntil(time.Hour, h.responsive)
 	ctx, cancel := context.WithTimeout(h.active.ctx, time.Minute)
 	defer cancel()
-	c.Actor = "alice"
+	c.Actor, c.Role = cmp.Or(c.Actor, firstUser), config.Approver
+	h.sent = append(h.sent, c.Verb)
 	err := h.active.m.Do(ctx, c)
-	h.note("command %s: %.200v", c.Verb, err)
+	h.note("command %s: %.200v", strings.TrimSpace(string(c.Verb)+" "+c.Kind+c.Accept), err)
 	return err
 }
 

@@ -29,6 +29,12 @@ type scenario struct {
 	stopsNothing bool // no stop command follows, so none can be lost
 	// member prepares broker 4 for the scenario's plan, which then suspends the soak.
 	member func(*simcluster.Cluster, int32)
+	// exclude takes broker 4 out of the cluster before the revert.
+	exclude   func(*searchRun) bool
+	unlisted  bool // broker 4 has never been part of the cluster or of migrations.yaml
+	approvals int
+	overruns  bool // a running plan does not wait for the next change window
+	themed    bool // only searchThemes select its events
 
 	once    sync.Once
 	world   world
@@ -46,7 +52,7 @@ func searchScenarios() []*scenario {
 	flagless := func(s status.Status) bool { // both followers are about to run without the flag
 		return s.Plan != nil && s.Plan.Name == "finalize" && slices.ContainsFunc(s.Plan.Steps, func(v status.StepView) bool { return v.State == "done" })
 	}
-	return []*scenario{
+	return append([]*scenario{
 		{name: "provision", plan: "initial", kind: plan.Provision, stopsNothing: true},
 		{name: "broker-roll", plan: "hybrid", kind: plan.Roll, options: simcluster.Options{Hooks: true, HookTime: 2 * time.Second}},
 		{name: "adaptive-batch", plan: "hybrid", kind: plan.Roll, options: simcluster.Options{Brokers: 6, Roll: config.Roll{Batch: config.Adaptive, WarmUp: 4 * time.Second}}},
@@ -69,7 +75,48 @@ func searchScenarios() []*scenario {
 		{name: "raise", plan: "features", kind: plan.Raise, options: journey, stopsNothing: true},
 		{name: "retire", plan: "retire", kind: plan.Retire, options: journey, stopsNothing: true},
 		{name: "revert-roll", plan: backToInitial, kind: plan.Roll, revertAt: migrated},
+	}, themedScenarios()...)
+}
+
+func themedScenarios() []*scenario {
+	four := simcluster.Options{Brokers: 4, Topics: []simcluster.Topic{{Name: "orders", Partitions: 4, Replicas: 3, MinISR: 1}}}
+	hooked := four
+	hooked.Hooks, hooked.HookTime = true, 5*time.Second // long enough for a broker to start
+	lost := (*searchRun).declareLost
+	removed := func(r *searchRun) bool {
+		defer r.c.SwitchOff(spareBroker)
+		return r.removeBroker() && r.waitUntil(time.Minute, func() bool { return isOffered("dual-write")(r.status()) })
 	}
+	prepared := func(r *searchRun) bool { r.c.ConfigureLike(spareBroker, 1); return true }
+	all := []*scenario{
+		{name: "member-roll", plan: "hybrid", kind: plan.Roll, options: four},
+		{name: "member-soak", plan: "dual-write", kind: plan.SoakEnd, options: four},
+		{name: "finalize-hook", plan: "finalize", kind: plan.Freeze, options: simcluster.Options{Hooks: true, HookTime: 5 * time.Second}, overruns: true},
+		{name: "first-approval", plan: "finalize", approvals: 2},
+		{name: "lost-roll", kind: plan.Roll, options: four, exclude: lost},
+		{name: "lost-drain", kind: plan.Drain, options: four, exclude: lost},
+		{name: "lost-stop", kind: plan.StopControllers, options: hooked, exclude: lost},
+		{name: "lost-znodes", kind: plan.Znodes, options: four, exclude: lost},
+		{name: "lost-follow", kind: plan.Follow, options: four, exclude: lost},
+		{name: "removed-roll", kind: plan.Roll, options: four, exclude: removed},
+		{name: "removed-stop", kind: plan.StopControllers, options: four, exclude: removed},
+		{name: "unlisted-roll", kind: plan.Roll, options: four, exclude: prepared, unlisted: true},
+		{name: "unlisted-stop", kind: plan.StopControllers, options: four, exclude: prepared, unlisted: true},
+	}
+	for _, s := range all {
+		if s.themed = true; s.exclude != nil {
+			s.plan, s.revertAt = backToInitial, isOffered("dual-write")
+		}
+	}
+	return all
+}
+
+// migration is the scenario's migrations.yaml before any event.
+func (s *scenario) migration(c *simcluster.Cluster) config.Migration {
+	m := c.Migration()
+	m.Approvals = s.approvals
+	m.Nodes = slices.DeleteFunc(slices.Clone(m.Nodes), func(n config.Node) bool { return s.unlisted && n.ID == spareBroker })
+	return m
 }
 
 // prepared returns the cluster and the journal just before the step opens. Cases work on copies.
@@ -85,10 +132,18 @@ func (s *scenario) prepare(t *testing.T) {
 	o := s.options
 	// A slow poll halves the cost of a case, and leaves room for events during a poll.
 	o.Seed, o.Reading, o.Soak = 1, 900*time.Millisecond, 10*time.Second
-	o.Topics = []simcluster.Topic{{Name: "orders", Partitions: 3, Replicas: 3, MinISR: 2}}
+	if o.Topics == nil {
+		o.Topics = []simcluster.Topic{{Name: "orders", Partitions: 3, Replicas: 3, MinISR: 2}}
+	}
 	c := simcluster.New(o)
 	c.Audit()
-	r := &searchRun{scenario: s, hosts: hosts{t: t, c: c, cfg: c.Migration(), store: simcluster.NewStore()}}
+	if s.unlisted {
+		c.Evacuate(spareBroker)
+		c.SwitchOff(spareBroker)
+		c.DeclareLost(spareBroker, true)
+		time.Sleep(noticeTime)
+	}
+	r := &searchRun{scenario: s, hosts: hosts{t: t, c: c, cfg: s.migration(c), store: simcluster.NewStore()}}
 	store, captured := r.store, make(chan world, 1)
 	capture := sync.OnceFunc(func() { captured <- world{at: time.Now(), c: c.Orphan(), s: store.Copy()} })
 	var running plan.Plan
@@ -106,6 +161,9 @@ func (s *scenario) prepare(t *testing.T) {
 		switch st := r.active.m.Status(); {
 		case len(captured) > 0:
 		case s.revertAt != nil && !r.orders().Revert && s.revertAt(st):
+			if s.exclude != nil && !s.exclude(r) {
+				t.Fatalf("scenario %s: the broker was not excluded:\n%s", s.name, strings.Join(r.trace, "\n"))
+			}
 			r.pause()
 			r.waitUntil(time.Minute, func() bool { return r.revert(cluster.Initial) })
 		case s.member != nil && soaks(st):
@@ -119,7 +177,7 @@ func (s *scenario) prepare(t *testing.T) {
 		return len(captured) > 0
 	})
 	if broken := c.Violations(); !reached || len(broken) > 0 {
-		t.Fatalf("scenario %s: step reached: %t, violations: %v\n%s", s.name, reached, broken, tail(store, 20))
+		t.Fatalf("scenario %s: step reached: %t, violations: %v\n%s\n%s", s.name, reached, broken, notPassing(r.status()), tail(store, 20))
 	}
 	s.world = <-captured
 	state := fold(t, s.world.s) // a checkpoint spares each case the replay

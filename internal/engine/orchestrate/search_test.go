@@ -11,6 +11,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"migrator/internal/phases/plan"
 )
 
 var allScenarios = searchScenarios()
@@ -20,7 +22,7 @@ func searchFilter() string { return os.Getenv("SEARCH") }
 
 // sampleRate is the number of cases of which one runs.
 func sampleRate(t *testing.T) uint32 {
-	rate := 100
+	rate := 150
 	if isNightly() || searchFilter() != "" {
 		rate = 1
 	}
@@ -76,10 +78,6 @@ func (y *tally) run(t *testing.T, c searchCase) caseResult {
 	return res
 }
 
-func (s *scenario) events() []event {
-	return slices.DeleteFunc(slices.Clone(searchEvents), func(e event) bool { return e.scheduled && s.kind != "" })
-}
-
 // positions lists the moments after each entry of the step, and before each outcome.
 func (s *scenario) positions(t *testing.T) (all []position) {
 	res := searchCase{scenario: s}.run(t)
@@ -95,15 +93,32 @@ func (s *scenario) positions(t *testing.T) (all []position) {
 	return all
 }
 
+// futile reports that an event cannot have an effect after the previous one.
+func (s *scenario) futile(previous, e event) bool {
+	switch e.name {
+	case "resume", "fleet-commands", "foreign-digest":
+		return previous.name != "pause"
+	case "fault-recurs", "override-withdrawn":
+		return previous.name != "override"
+	case "stop-lost", "stop-unconfirmed":
+		return s.stopsNothing
+	case "disk-emptied":
+		return s.kind != plan.Roll
+	default:
+		return false
+	}
+}
+
 // sequels lists what may follow a first event: each event, and after a kill also a
 // manual start with another node event, both while the service is down.
 func (s *scenario) sequels(first event) (all [][]event) {
-	for _, second := range s.events() {
-		if second.name == "resume" && first.name != "pause" {
-			continue // there is nothing to resume
+	events := s.events()
+	for _, second := range events {
+		if !s.pairs(first, second) || s.futile(first, second) {
+			continue
 		}
 		all = append(all, []event{second})
-		for _, third := range s.events() {
+		for _, third := range events {
 			if first.name == "kill" && second.name == "start-by-hand" && third.class == nodeEvent {
 				all = append(all, []event{second, third})
 			}
@@ -121,11 +136,13 @@ func TestSearch_EveryPairAtEveryPosition(t *testing.T) {
 		}
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
-			for _, at := range s.positions(t) {
-				for _, first := range s.events() {
+			positions := s.positions(t)
+			for _, first := range s.events() {
+				sequels := s.sequels(first)
+				for _, at := range positions {
 					// Only the loss of the process distinguishes "before the outcome" from "after it".
-					if !at.before || first.name == "kill" || first.name == "takeover" {
-						y.explore(t, searchCase{scenario: s, at: at, events: []event{first}}, rate)
+					if !at.before || listed("kill takeover command-edited", first.name) {
+						y.explore(t, searchCase{scenario: s, at: at, events: []event{first}}, sequels, rate)
 					}
 				}
 			}
@@ -134,12 +151,16 @@ func TestSearch_EveryPairAtEveryPosition(t *testing.T) {
 }
 
 // explore runs a single event and everything that may follow it.
-func (y *tally) explore(t *testing.T, single searchCase, rate uint32) {
-	selected := func(c searchCase) bool { return strings.HasPrefix(c.String(), searchFilter()) && c.sampled(rate) }
-	if selected(single) && y.run(t, single).redundant {
+func (y *tally) explore(t *testing.T, single searchCase, sequels [][]event, rate uint32) {
+	only := os.Getenv("SEARCH_EVENTS")
+	selected := func(c searchCase) bool {
+		wanted := only == "" || slices.ContainsFunc(c.events, func(e event) bool { return listed(only, e.name) })
+		return wanted && strings.HasPrefix(c.String(), searchFilter()) && c.sampled(rate)
+	}
+	if single.scenario.futile(event{}, single.events[0]) || selected(single) && y.run(t, single).redundant {
 		return
 	}
-	for _, sequel := range single.scenario.sequels(single.events[0]) {
+	for _, sequel := range sequels {
 		c := single
 		if c.events = slices.Concat(single.events, sequel); selected(c) {
 			y.run(t, c)
@@ -154,9 +175,12 @@ func TestSearch_LongSequencesBySeed(t *testing.T) {
 		seeds = 60
 	}
 	for i, s := range allScenarios {
+		if s.themed {
+			continue
+		}
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
-			positions, events := s.positions(t), s.events()
+			positions, events := s.positions(t), slices.DeleteFunc(s.events(), event.isDecision)
 			for seed := range fromEnv(t, "SEARCH_SEEDS", seeds) {
 				rng := rand.New(rand.NewPCG(uint64(seed), uint64(i)))
 				c := searchCase{scenario: s, at: positions[rng.IntN(len(positions))], events: []event{events[rng.IntN(len(events))]}}

@@ -206,7 +206,7 @@ func (c *Cluster) Restore() {
 		if n.edited != nil && n.file == n.edited {
 			n.file = n.unedited
 		}
-		n.flagRemoved = time.Time{}
+		n.flagRemoved, n.diskHidden = time.Time{}, false
 		switch byHand := n.proc != nil && n.proc.byHand; {
 		case c.audit.retired[n.ID]:
 			if byHand && len(c.audit.retired) == len(c.controllers()) { // until then, the revert needs its quorum
