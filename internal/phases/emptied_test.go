@@ -51,3 +51,43 @@ func TestPermitStart_NeedsCurrentEvidence(t *testing.T) {
 		}
 	}
 }
+
+func TestWithoutUnsafeStarts_BlocksUntilTheCauseIsGone(t *testing.T) {
+	intact, empty := []facts.MetaProperties{{Exists: true}}, []facts.MetaProperties{{}}
+	for name, tt := range map[string]struct {
+		dirs                                   []facts.MetaProperties // nil if they cannot be read
+		unreachable, oldPoll, retried, blocked bool
+		want                                   Verb
+	}{
+		"intact":                {dirs: intact, want: Act},
+		"intact before a retry": {dirs: intact, retried: true, oldPoll: true, want: Wait},
+		"empty":                 {dirs: empty, want: Block},
+		"empty in an old poll":  {dirs: empty, oldPoll: true, want: Wait},
+		"unreadable":            {want: Block},
+		"unreachable":           {unreachable: true, want: Act},
+		"still unreadable":      {blocked: true, want: Wait},
+		"mounted again":         {dirs: intact, blocked: true, want: Lift},
+	} {
+		s := begin(t).at(cluster.Initial).approved(rackPlan(t)).opened("roll-broker-3").done("stop-3", "write-3").s
+		now := s.Run.LastEffect.Add(time.Hour)
+		in := Situation{Inventory: cluster.Inventory{Brokers: []cluster.Node{{ID: 3, Role: cluster.Broker}}}}
+		if !tt.oldPoll {
+			in.Snapshot.Begun = now
+		}
+		if tt.dirs != nil {
+			in.Snapshot.Meta = map[int32]facts.Fact[[]facts.MetaProperties]{3: facts.Known(tt.dirs, "test", now)}
+		}
+		if !tt.unreachable {
+			in.Snapshot.Running = map[int32]facts.Fact[bool]{3: facts.Known(false, "test", now)}
+		}
+		if tt.retried {
+			s.Run.ResumedAt = now
+		}
+		if tt.blocked {
+			s.Blocked = &record.BlockedState{Blocked: record.Blocked{Ends: record.EndsWithData}}
+		}
+		if d := Decide(s, in, now); d.Verb != tt.want {
+			t.Errorf("%s: got %s (%s), want %s", name, d.Verb, d.Why, tt.want)
+		}
+	}
+}

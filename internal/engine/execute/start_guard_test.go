@@ -132,3 +132,20 @@ func TestStartGuard_QuorumPlan(t *testing.T) {
 		})
 	}
 }
+
+func TestQuorumStart_IsNotSentTwiceOrBesideALostController(t *testing.T) {
+	t.Parallel()
+	q := runningCluster(t, quorumOf(3, 0, 1), recovery.Plan{})
+	address, _ := closingListener(t)
+	q.Plan.Off = []string{address}
+	m, err := q.member(1)
+	if err == nil {
+		err = errors.Join(q.start(t.Context(), m), os.Remove(nodeFile(q, 1, "alive")))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := q.start(t.Context(), m); err == nil || nodeHas(q, 1, "alive") {
+		t.Errorf("the controller was started: %v", err)
+	}
+}
