@@ -149,3 +149,26 @@ func TestQuorumStart_IsNotSentTwiceOrBesideALostController(t *testing.T) {
 		t.Errorf("the controller was started: %v", err)
 	}
 }
+
+func TestQuorumStart_RepeatsALostCommand(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := &host{breaks: map[string][]error{"start": {lostBefore}}}
+		m := member{Node: h.on().m.Nodes[0], disk: readableDisk{hostDisk{host: h}}}
+		if err := new(Quorum).start(t.Context(), m); err != nil || !h.runs {
+			t.Errorf("running %t, error %v", h.runs, err)
+		}
+	})
+}
+
+type readableDisk struct{ hostDisk }
+
+func (d readableDisk) ReadFile(ctx context.Context, file string) ([]byte, error) {
+	return d.host.ReadFile(ctx, file)
+}
+
+func TestStartGuard_ARunningNodeNeedsNoReadableDisk(t *testing.T) {
+	h := &host{runs: true}
+	if err := checkData(t.Context(), gates.StartPermit{}, &changingDisk{h, []error{fs.ErrPermission}}, h.on().m.Nodes[0]); err != nil {
+		t.Error(err)
+	}
+}
