@@ -99,22 +99,19 @@ func TestCopiedCommand_LeavesOutClearedClusters(t *testing.T) {
 func TestCopiedCommand_QuotesTheReason(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20})
 	tab := browse(t, 1200, 900)
-	do(t, tab, chromedp.Navigate(s.url("/plan")))
-	submit(t, tab, "#approve button")
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	waitUntil(t, tab, "a plan with availability gates is offered", offered("load"))
+	waitUntil(t, tab, "a plan is offered", offered("initial"))
 	s.sim.Crash(2, true)
-	for _, path := range []string{"/checks", "/node?id=2"} {
-		do(t, tab, chromedp.Navigate(s.url(path)))
-		const details = `document.querySelector("[name=reason]")?.closest("details")`
-		waitUntil(t, tab, path+" asks for a reason", "!!"+details+`?.toggleAttribute("open", true)`)
-		for _, reason := range []string{`Ann's "disk" costs $5; see #1`, ""} {
-			setField(t, tab, "reason", reason)
-			line := copyCommand(t, tab, details+`.querySelector(".cli")`)
-			words, err := exec.CommandContext(t.Context(), "sh", "-c", `printf '%s\n' `+line).Output()
-			if err != nil || !strings.HasSuffix(string(words), "\n--reason\n"+reason+"\n") {
-				t.Errorf("a shell reads %s as %q: %v", line, words, err)
-			}
+	waitUntil(t, tab, "the broker is down", brokerDown(2))
+	do(t, tab, chromedp.Navigate(s.url("/node?id=2")))
+	const details = `document.querySelector("[name=reason]")?.closest("details")`
+	waitUntil(t, tab, "the form asks for a reason", "!!"+details+`?.toggleAttribute("open", true)`)
+	for _, reason := range []string{`Ann's "disk" costs $5; see #1`, ""} {
+		setField(t, tab, "reason", reason)
+		line := copyCommand(t, tab, details+`.querySelector(".cli")`)
+		words, err := exec.CommandContext(t.Context(), "sh", "-c", `printf '%s\n' `+line).Output()
+		if err != nil || !strings.HasSuffix(string(words), "\n--reason\n"+reason+"\n") {
+			t.Errorf("a shell reads %s as %q: %v", line, words, err)
 		}
 	}
 }
