@@ -260,7 +260,7 @@ func (b *backBuilder) unrecorded(n config.Node, mode cluster.Mode, before string
 			return derived, true, nil
 		}
 		err = fmt.Errorf("the journal does not contain the properties file that broker %d had in %s mode, and there is no backup next to %s. The configs that were removed for KRaft mode are stored nowhere else: "+
-			"get that file from configuration management or a backup, put it on the node as `%s.migrator-<first 12 digits of its SHA-256>.bak`, and repeat the command. If the broker was added during the migration, run `migrator node add --node %[1]d` instead", n.ID, mode, n.Properties, n.Properties)
+			"get that file from configuration management or a backup, put it on the node as `%s.migrator-<first 12 digits of its SHA-256>.bak`, and repeat the command. If the broker was added during the migration and no revert has begun, run `migrator node add --node %[1]d` instead", n.ID, mode, n.Properties, n.Properties)
 	}
 	return e, known, err
 }

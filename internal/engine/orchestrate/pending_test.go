@@ -10,6 +10,7 @@ import (
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/rehearse/simcluster"
 )
 
@@ -39,6 +40,10 @@ func TestPendingRevert_ReplacesTheForwardPlan(t *testing.T) {
 		for _, forward := range []orchestrate.Command{{Verb: orchestrate.Advance, Digest: offered.Plan.Digest}, {Verb: orchestrate.Drill, Kind: "clean"}} {
 			_ = requireRefusal(t, doAsApprover(t, r, "bob", forward), "revert-pending")
 		}
+		override := orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.Parity, Reason: "known"}
+		_ = requireRefusal(t, doAsApprover(t, r, "bob", override), "not-failing") // an override alone does not go forward
+		override.Digest = offered.Plan.Digest
+		_ = requireRefusal(t, doAsApprover(t, r, "bob", override), "revert-pending")
 		if err := doAsApprover(t, r, "bob", revert); err != nil || r.m.Status().RunStatus != status.Reverting {
 			t.Errorf("after the second approval: %v, %s", err, r.m.Status().Detail)
 		}

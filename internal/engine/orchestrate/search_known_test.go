@@ -44,6 +44,9 @@ func TestSearch_CasesThatOnceFailed(t *testing.T) {
 		"finalize after a lost majority":      "finalize-hook/1/majority-lost",
 		"edited command starts an empty disk": "broker-roll/4/command-edited,disk-emptied",
 		"canceled revert is not offered":      "revert-roll/2/command-edited",
+		"canceled finalize has no remedy":     "controller-roll/before-7/command-edited",
+		"failed start is repeated at once":    "revert-roll/2/command-edited,host-unreachable",
+		"broker appears after the revert":     "unlisted-stop/5/kill",
 	} {
 		t.Run(what, func(t *testing.T) {
 			if y.run(t, parseCase(t, name)).redundant {

@@ -1,6 +1,7 @@
 package orchestrate_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -91,6 +92,21 @@ func TestUncommittedFinalize_IsTreatedLikeAScheduledPlan(t *testing.T) {
 			f.approveAndPause()
 			f.stopsNothing(func() { f.give(orchestrate.Withdraw); f.give(orchestrate.Resume) })
 			f.expect("a new offer", isOffered("finalize"))
+		},
+		"strict soak policy": func(f *fork) {
+			f.restart(func(m *config.Migration) {
+				m.Soaks = slices.Clone(m.Soaks)
+				m.Soaks[0].Strict = true
+			})
+			f.approveAndPause()
+			f.stopsNothing(func() { f.c.Failover(); time.Sleep(20 * time.Second); f.give(orchestrate.Resume) })
+		},
+		"one election": func(f *fork) {
+			f.approveAndPause()
+			f.c.Failover()
+			time.Sleep(20 * time.Second)
+			f.give(orchestrate.Resume)
+			f.expect("the end, without another approval", hasRunStatus(status.Finished))
 		},
 		"missed start time": func(f *fork) {
 			f.approve("ann", time.Now().Add(10*time.Second))

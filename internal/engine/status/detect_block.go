@@ -7,7 +7,6 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -78,9 +77,6 @@ func recordedBlock(in *Input) Problem {
 	}
 	if to := in.State.VoidedRevert; to != "" && b.Gate == "" {
 		return p.running("Run %s again, and approve its new plan.", revertAct(in, to))
-	}
-	if halfFinalized := in.State.Run == nil && in.State.Reached == cluster.Finalize; halfFinalized && b.Gate == gates.FlagGuard {
-		return p.running("Finalize has ended halfway, so do not restart or fail over any controller. Run %s, which first enables migration again.", revertAct(in, cluster.Load))
 	}
 	if b.Ends == record.EndsWithMembers {
 		return p.askingForPlan(in)

@@ -146,6 +146,8 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 			p.Action = "Topic creation and leader elections have stopped, so do not stop any broker. Look for a migration fault with `" + logsAct(in, leader.ID).CLI +
 				"`. Unless it shows a quick fix, run `" + p.Command.CLI + "`, which returns the controller role to a broker before it restarts any."
 		}
+	case gate == gates.FlagGuard && in.State.Run == nil && in.State.Reached == cluster.Finalize:
+		return p.running("Finalize has ended halfway, so do not restart or fail over any controller. Run %s, which first enables migration again.", revertAct(in, cluster.Load))
 	case gate == gates.WayBack:
 		if v, _ := in.Judgement.Verdict(gate); len(v.Nodes) > 0 {
 			return p.joining(in, "Run %s, which rewrites that file as version 0.", "add", v.Nodes[0])

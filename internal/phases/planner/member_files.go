@@ -150,6 +150,12 @@ func (b *memberBuilder) fromPeers(renderer *Builder, peers []peer, found facts.F
 
 // EarlierFile derives a KRaft broker's file for one of the two ZooKeeper modes.
 func EarlierFile(in Inputs, s record.State, stored Contents, n config.Node, mode cluster.Mode) ([]byte, error) {
+	s.Originals, s.Migrating = maps.Clone(s.Originals), maps.Clone(s.Migrating)
+	for id, files := range s.Reverted {
+		if s.Migrating[id] == "" {
+			s.Originals[id], s.Migrating[id] = files.Original, files.Migrating
+		}
+	}
 	b := memberBuilder{Builder: &Builder{In: in, Contents: map[string][]byte{}}, state: s, stored: stored, node: n}
 	found, _ := in.Snapshot.Files[n.ID].Get()
 	_, _, err := b.deriveFiles(found)

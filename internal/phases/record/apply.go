@@ -395,6 +395,9 @@ func (s *State) wrote(step plan.Step, a plan.Action) {
 		}
 	}
 	if step.Mode == cluster.ZK {
+		if s.Migrating[id] != "" {
+			s.Reverted = merged(s.Reverted, map[int32]plan.Member{id: {Node: id, Original: a.After, Migrating: s.Migrating[id]}})
+		}
 		delete(s.Originals, id)
 		delete(s.Migrating, id)
 		delete(s.Wrote, id)

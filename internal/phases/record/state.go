@@ -85,6 +85,8 @@ type State struct {
 	// Wrote are nodes whose file is ours now.
 	Wrote     map[int32]bool
 	Migrating map[int32]string
+	// Reverted keeps both files of each reverted broker, as models for a KRaft broker that appears later.
+	Reverted map[int32]plan.Member
 	// Down are controllers that a revert stopped for good.
 	Down map[int32]bool
 	// Hooked are nodes whose hook before_node ran and whose after_node is still owed.
@@ -195,7 +197,7 @@ func (s State) clone() State {
 	s.Canary = maps.Clone(s.Canary)
 	s.Originals = maps.Clone(s.Originals)
 	s.Wrote = maps.Clone(s.Wrote)
-	s.Migrating = maps.Clone(s.Migrating)
+	s.Migrating, s.Reverted = maps.Clone(s.Migrating), maps.Clone(s.Reverted)
 	s.Down, s.Unverified = maps.Clone(s.Down), maps.Clone(s.Unverified)
 	s.Hooked = maps.Clone(s.Hooked)
 	s.Took = maps.Clone(s.Took)
