@@ -14,7 +14,7 @@ func newOverrideCommand() *cobra.Command {
 		Use:   "override [NAME] --gate GATE --reason TEXT",
 		Short: "override a failing availability gate",
 		Long: `override applies to exactly the partitions, nodes or findings that the gate reports now. A
-safety gate cannot be overridden. The command approves no plan, and silences no alert.
+safety gate cannot be overridden. The command approves no plan, and silences no outage alert.
 
 The override of a temporary condition ends with its fault or its plan. "migrator gate list"
 shows each override with its scope.`,

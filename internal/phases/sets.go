@@ -98,7 +98,7 @@ func offerSets(s record.State, needGood int) []gates.Set {
 	next, _ := catalog.Next(here.Phase)
 	for _, p := range catalog.All() {
 		if !p.OnDemand && !p.Journey && !s.Onward && (p.To == here.Phase || p.To == next) && !s.Did(p.Name) {
-			enter(p, p.Enter)
+			enter(p, p.EnterAt(here.Phase))
 		}
 	}
 	return sets

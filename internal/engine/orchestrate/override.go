@@ -1,6 +1,7 @@
 package orchestrate
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -22,6 +23,9 @@ func (c *commander) override(w *waiting) (err error, again bool) {
 		}
 	}
 	if accepted != nil {
+		if _, unused := c.rec.state.UnusedApproval(); unused && len(accepted.Lost) > 0 {
+			c.run.cancelApproval(record.Unscheduled{Why: fmt.Sprintf("broker %d was declared lost after the approval", accepted.Lost[0])})
+		}
 		err = c.note(w.request, record.KindAccepted, record.Body{Accepted: accepted})
 	}
 	if err != nil || w.Digest == "" {

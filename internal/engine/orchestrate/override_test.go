@@ -57,12 +57,18 @@ func TestOverride_CoversOnlyItsSituation(t *testing.T) {
 			f.stopsNothing(func() { f.c.Lag(2, true); time.Sleep(5 * time.Second); f.give(orchestrate.Resume) })
 		},
 		"ends with its plan": func(f *fork) {
-			withGateCommand(f)
-			f.override(gates.OwnCommand)
-			f.expect("the restart", func(s status.Status) bool { return len(s.BrokersIn(cluster.KRaft)) == 1 })
+			f.holdRoll(func() { f.lose(4) })
+			f.override(gates.ISRWithout)
+			f.give(orchestrate.Resume)
+			f.expect("the next batch", func(s status.Status) bool { return len(s.BrokersIn(cluster.KRaft)) > 0 && s.Step == nil })
 			f.give(orchestrate.Pause)
 			f.expect("the pause", hasRunStatus(status.Paused))
 			f.stopsNothing(func() { f.revert(cluster.Load) })
+		},
+		"of gates.command ends with a pause": func(f *fork) {
+			withGateCommand(f)
+			f.override(gates.OwnCommand)
+			f.stopsNothing(func() { f.give(orchestrate.Pause); time.Sleep(10 * time.Second); f.give(orchestrate.Resume) })
 		},
 		"is withdrawn": func(f *fork) {
 			overrideCrash(f)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -111,4 +112,21 @@ func TestReturningBroker_GetsANodePlanOnTheWayForward(t *testing.T) {
 		}
 	}
 	worldAt(t, "hybrid").forkEach(t, tests, "thaw")
+}
+
+func TestReturningBroker_OnAnOldVersionHoldsThePlanProtocol(t *testing.T) {
+	t.Parallel()
+	o := simcluster.Options{Seed: 1, Brokers: 4, Hooks: true, From: "3.7.2", Route: config.Documented}
+	simulate(t, o, func(h *healing) {
+		f := &fork{healing: *h, cfg: h.c.Migration()}
+		f.restart(func(m *config.Migration) { m.Canary.Off = true })
+		defer f.end()
+		f.expect("the offer", isOffered("software"))
+		f.c.Evacuate(4)
+		f.lose(4)
+		f.reach(isOffered("protocol"))
+		f.approveAndPause()
+		f.stopsNothing(func() { f.c.Repair(4); time.Sleep(10 * time.Second); f.give(orchestrate.Resume) })
+		f.expect("the gate", func(s status.Status) bool { return gateReads(s, gates.OnBridge, "fail") })
+	})
 }

@@ -3,6 +3,7 @@ package orchestrate_test
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"migrator/internal/base/calendar"
@@ -101,6 +102,11 @@ func TestUncommittedFinalize_IsTreatedLikeAScheduledPlan(t *testing.T) {
 			f.approveAndPause()
 			f.stopsNothing(func() { f.c.Failover(); time.Sleep(20 * time.Second); f.give(orchestrate.Resume) })
 		},
+		"a broker is declared lost": func(f *fork) {
+			f.approveAndPause()
+			f.stopsNothing(func() { f.lose(4); f.give(orchestrate.Resume) })
+			f.expect("a new offer", isOffered("finalize"))
+		},
 		"one election": func(f *fork) {
 			f.approveAndPause()
 			f.c.Failover()
@@ -128,5 +134,28 @@ func TestUncommittedFinalize_IsTreatedLikeAScheduledPlan(t *testing.T) {
 			f.restart(withTwoApprovals)
 			f.expect("the end, without another approval", hasRunStatus(status.Finished))
 		},
+	})
+}
+
+func TestFinalize_IsOfferedAgainAfterAnElectionHasFinalized(t *testing.T) {
+	t.Parallel()
+	w := worldAt(t, "finalize")
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(w.at))
+		f := &fork{healing: healing{t: t, c: w.c, store: w.s}, cfg: w.c.Migration()}
+		f.start()
+		defer f.end()
+		f.approveAndPause()
+		f.c.RemoveFlag(true)
+		for i := 0; i < 20 && f.c.End().State != cluster.StatePostMigration; i++ {
+			time.Sleep(10 * time.Second)
+			f.c.Failover()
+		}
+		f.c.Restore()
+		f.give(orchestrate.Resume)
+		if s := f.expect("the rest of the plan", isOffered("finalize")); *s.Phase != cluster.Finalize {
+			t.Fatalf("the phase is %s", *s.Phase)
+		}
+		f.reach(hasRunStatus(status.Finished))
 	})
 }

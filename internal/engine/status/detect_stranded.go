@@ -11,7 +11,8 @@ import (
 
 // askingForPlan names the command whose plan restarts the brokers that no plan includes.
 func (p Problem) askingForPlan(in *Input) Problem {
-	const orDeclareLost = " To continue without the broker, stop and disable it, and run `migrator node declare-lost`."
+	const orDeclareLost = " To continue without the broker, stop and disable it, and run `migrator node declare-lost --node ID --reason TEXT`."
+	p.Gates = []string{gates.NoOtherDown, gates.Inventory, gates.BrokersZK} // their advice would contradict this one
 	if p.Nodes = phases.Strays(in.State, in.Snapshot, in.Inventory); len(p.Nodes) == 0 {
 		p.Nodes = phases.Stranded(in.State, in.Snapshot, in.Inventory)
 		return p.running("Run %s again, and approve its new plan."+orDeclareLost, revertAct(in, phases.RevertTarget(in.State)))

@@ -128,6 +128,15 @@ type Plan struct {
 // Reverts reports whether the plan is a revert.
 func (p Plan) Reverts() bool { return p.To.Index() < p.From.Index() || p.Journey && p.OnDemand }
 
+// EnterAt returns the entry gates in a phase. If an election has already finalized the migration,
+// finalize only restarts the remaining controllers, and the gates of dual write cannot pass.
+func (p Plan) EnterAt(phase cluster.Phase) []string {
+	if phase == cluster.Finalize && p.Name == string(phase) {
+		return afterMigration
+	}
+	return p.Enter
+}
+
 // Step is a step template. The planner adds the cluster's nodes, files and actions.
 type Step struct {
 	plan.Step
@@ -148,6 +157,19 @@ func Named(name string) (Plan, bool) {
 func Irreversible(name string) bool {
 	p, _ := Named(name)
 	return p.Confirm && !p.Reverts()
+}
+
+// Rechecked returns the entry gates that must pass again before the first change of an irreversible
+// plan. The other plans check their conditions in the step itself.
+func Rechecked(name string) []string {
+	switch p, _ := Named(name); name {
+	case string(cluster.Finalize):
+		return p.Enter
+	case Protocol: // a broker that was lost during the upgrade may have returned
+		return []string{gates.OnBridge}
+	default:
+		return nil
+	}
 }
 
 // concat returns a new, clipped slice, so that appending to one plan's gates cannot overwrite

@@ -49,7 +49,7 @@ func (l *look) checkSeries(n cluster.Node, want string) {
 	}
 }
 
-// OnBridge checks for Kafka 3.9: on every broker before a plan, and on the batch within a plan.
+// OnBridge checks for Kafka 3.9: on the controllers that a step provisions, and otherwise on every broker.
 const OnBridge = "runs-kafka-3-9"
 
 var onBridgeGate = safety(OnBridge, "MIG127", "The nodes are running Kafka 3.9.",
@@ -58,7 +58,7 @@ var onBridgeGate = safety(OnBridge, "MIG127", "The nodes are running Kafka 3.9."
 func judgeOnBridge(l *look) {
 	l.todo = advice{action: "Install Kafka 3.9 on the named nodes and restart them. Older brokers do not support its protocol version, and older controllers lose changes during the migration. For controllers, an entry in controller_defaults.software automates this."}
 	nodes := l.batch()
-	if len(nodes) == 0 {
+	if len(nodes) == 0 || l.v.Step.Mode == cluster.ZK {
 		nodes = l.brokers()
 	}
 	for _, n := range nodes {

@@ -61,7 +61,8 @@ func (s *State) apply(e Event) error {
 		return s.retried(e)
 	case KindPaused:
 		s.Paused, s.PausedAt, s.PausedBy, s.FleetPause = true, e.Time, e.Actor, e.Body.Fleet
-		return nil
+		// gates.command does not run during a pause, so the end of its fault would go unnoticed.
+		return s.endOverride(OverrideEnded{Gate: gates.OwnCommand})
 	case KindResumed:
 		s.Paused, s.UnpausedAt = false, e.Time
 		return nil

@@ -33,6 +33,9 @@ func (s State) Uncommitted() bool {
 	if s.Run == nil || s.Run.Rewritten || !catalog.Irreversible(s.Run.Plan.Called()) {
 		return false
 	}
+	if s.Run.Plan.Called() == string(s.Phase) { // an election has finalized the migration
+		return false
+	}
 	changes := false
 	for _, step := range s.Run.Plan.Steps {
 		if step.Harmless() {
@@ -48,5 +51,7 @@ func (s State) Uncommitted() bool {
 
 func (s State) mayHaveChanged(a plan.Action) bool {
 	state, tried := s.Run.Actions[a.ID]
-	return tried && !state.Spared && !a.Kind.Harmless()
+	restarted := a.Node != nil && s.Restarts[*a.Node].After(s.Run.Approved) // a retry forgets those actions
+	begun := tried && !state.Spared
+	return restarted || begun && !a.Kind.Harmless()
 }

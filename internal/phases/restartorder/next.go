@@ -101,9 +101,8 @@ func blocksISRRecovery(st plan.Step, snap facts.Snapshot) bool {
 // also requires every other broker to be ready, because the metadata migration starts as soon as it
 // registers.
 func GatesBefore(s record.State, step plan.Step) []string {
-	if s.Uncommitted() && !step.Harmless() && s.Run.Plan.Called() == string(cluster.Finalize) {
-		entry, _ := catalog.To(cluster.Finalize) // the approval may be days old
-		return slices.Concat(step.Before, entry.Enter)
+	if s.Uncommitted() && !step.Harmless() { // the approval may be days old
+		step.Before = slices.Concat(step.Before, catalog.Rechecked(s.Run.Plan.Called()))
 	}
 	if step.Kind == plan.DrillStep { // not in the plan, so that approved digests stay valid
 		return append(slices.Clone(step.Before), gates.NoOtherDown)
