@@ -47,6 +47,7 @@ func TestSearch_CasesThatOnceFailed(t *testing.T) {
 		"canceled finalize has no remedy":     "controller-roll/before-7/command-edited",
 		"failed start is repeated at once":    "revert-roll/2/command-edited,host-unreachable",
 		"broker appears after the revert":     "unlisted-stop/5/kill",
+		"broker appears in the handover":      "unlisted-stop/9/broker-returns",
 		"an election finalizes first":         "controller-roll/1/flag-removed,states-lost",
 	} {
 		t.Run(what, func(t *testing.T) {
