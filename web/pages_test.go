@@ -182,6 +182,17 @@ func TestPages_ShowImpactAboveConfirmation(t *testing.T) {
 	}
 }
 
+func TestChecksPage_OffersToWithdrawAnOverrideThatNoVerdictUses(t *testing.T) {
+	s := waitingStatus()
+	s.Overrides = []status.Override{{Gate: "isr-whole", Subjects: []string{"orders-7"}, By: "ann", Reason: "<old> data"}}
+	page := renderPage(t, "checks-page", NewChecksPage(s, nil, now))
+	for _, want := range []string{s.Overrides[0].Scope(), "ann: &lt;old&gt; data", s.Name + `/withdraw"`, `name="accept" value="isr-whole"`} {
+		if !strings.Contains(page, want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}
+
 func TestChecksPage_DistinguishesVerdictsWithoutColor(t *testing.T) {
 	s := waitingStatus()
 	s.Gates[1].Later = false

@@ -121,7 +121,7 @@ func startStandby(t *testing.T) (*standbyHost, string) {
 	root.SetArgs([]string{"serve", "--config", filepath.Join(h.dir, "migrations.yaml"), "--data", h.pair.Data, "--mirror", h.pair.Mirror, "--listen", h.listen})
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { h.ended <- root.ExecuteContext(ctx); close(h.ended) }()
-	t.Cleanup(func() { cancel(); <-h.ended })
+	t.Cleanup(func() { cancel(); t.Log("serve ended:", <-h.ended) })
 	h.awaitLog("standby: waiting")
 	return h, token
 }

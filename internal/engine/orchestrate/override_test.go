@@ -97,7 +97,7 @@ func TestOverride_CoversOnlyItsSituation(t *testing.T) {
 			f.as("ann", orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.OwnCommand, Reason: "known", Digest: s.Plan.Digest})
 			f.expect("the restart", func(s status.Status) bool { return len(s.BrokersIn(cluster.KRaft)) == 1 })
 		},
-	})
+	}, "ends with its fault", "ends with its plan", "is withdrawn", "hides no outage")
 }
 
 func TestOverride_OfAFindingComesWithItsApprovalAndStays(t *testing.T) {

@@ -26,7 +26,7 @@ func (f *fork) continueUntil(holds func(status.Status) bool) {
 	for !holds(f.expect("progress", func(s status.Status) bool {
 		return holds(s) || s.Blocked == nil && gateReads(s, gates.ISRWithout, "fail")
 	})) {
-		f.accepts(f.t, gates.ISRWithout)
+		_ = f.accepts(f.t, gates.ISRWithout) // the gate may pass by now
 	}
 }
 

@@ -134,7 +134,7 @@ func TestUncommittedFinalize_IsTreatedLikeAScheduledPlan(t *testing.T) {
 			f.restart(withTwoApprovals)
 			f.expect("the end, without another approval", hasRunStatus(status.Finished))
 		},
-	})
+	}, "freeze date", "withdraw", "strict soak policy", "a broker is declared lost", "approval during an outage")
 }
 
 func TestFinalize_IsOfferedAgainAfterAnElectionHasFinalized(t *testing.T) {
