@@ -59,6 +59,8 @@ func (r *searchRun) followGate(st status.Status) bool {
 	case st.RunStatus == status.Blocked && fails(gates.Elections)(st) && r.c.StopByHand(st.Step.Batch[0]):
 		// No controller ran during the restart, so the gate advises another one.
 		r.waitUntil(time.Minute, func() bool { r.c.Restore(); return !fails(gates.Elections)(r.status()) })
+	case strings.Contains(st.Story.ToDo, "version 0 of meta.properties"): // a revert rejects node replace
+		return r.c.StartReplaced(spareBroker)
 	case fails(gates.TopicIDsStored)(st):
 		_ = repairTopicIDs(r.command) // a rejection shows as a lack of progress
 	default:

@@ -52,6 +52,19 @@ func (c *Cluster) ReplaceDisk(id int32) {
 	n.crashed, n.meta, n.absence.blank = false, nil, true
 }
 
+// StartReplaced gives the disk of ReplaceDisk a meta.properties, and starts the broker. It reports
+// whether the broker was waiting for that.
+func (c *Cluster) StartReplaced(id int32) bool {
+	defer c.hold()()
+	n := c.nodes[id]
+	if n == nil || !n.absence.blank || n.proc != nil {
+		return false
+	}
+	n.meta = &meta{clusterID: c.id, nodeID: n.ID}
+	n.startCommand(c)
+	return true
+}
+
 // ConfigureLike gives a broker the properties file of a peer, with its own ID and host.
 func (c *Cluster) ConfigureLike(id, peer int32) {
 	defer c.hold()()
