@@ -82,11 +82,7 @@ func Strays(s record.State, snap facts.Snapshot, inv cluster.Inventory) (ids []i
 // NeedsNewAttempt reports that only a repeated phase can restart a stray broker, because no node
 // plan supports it.
 func NeedsNewAttempt(s record.State, stray config.Node) bool {
-	return s.Wrote[stray.ID] && !planner.CanJoin(stray) && !finalizing(s)
-}
-
-func finalizing(s record.State) bool {
-	return s.Run != nil && s.Run.Plan.Called() == string(cluster.Finalize)
+	return s.Wrote[stray.ID] && !planner.CanJoin(stray) && !s.Finalizing()
 }
 
 func strayBlock(id int32) Decision {
@@ -104,7 +100,7 @@ func Returned(s record.State, snap facts.Snapshot, id int32) bool {
 	switch {
 	case gates.Live(snap, id), s.Absent[id] == record.NotAdded && len(gates.OnBroker(md, id)) > 0:
 		return true
-	case s.Reverting(), reverted, finalizing(s):
+	case s.Reverting(), reverted, s.Finalizing():
 		return running
 	default:
 		return running && snap.API[id].Known()

@@ -16,8 +16,7 @@ import (
 // against its own limits.
 func WatchesSchedule(s record.State) bool {
 	step, _ := s.OpenStep()
-	approval, _ := s.UnusedApproval()
-	return approval.Plan == string(cluster.Finalize) && s.Phase == cluster.DualWrite && step.Kind != plan.DrillStep
+	return s.UnusedApproval().Plan == string(cluster.Finalize) && s.Phase == cluster.DualWrite && step.Kind != plan.DrillStep
 }
 
 // WatchSchedule applies the soak policy to one snapshot. reset lists the gates that would reset a

@@ -16,7 +16,7 @@ func ending(s record.State, e record.Ending) record.Ending {
 	if s.Run == nil || s.Run.Plan.Revert {
 		return e
 	}
-	if row, _ := catalog.Named(s.Run.Plan.Called()); row.Confirm {
+	if catalog.Irreversible(s.Run.Plan.Called()) {
 		return ""
 	}
 	return e

@@ -29,17 +29,35 @@ func (x *runner) cancelPlan(by Command, why string) error {
 		return err
 	}
 	ref := record.PlanRef{Of: p.Of, Phase: p.Phase, Digest: p.Digest, Why: why, Abandoned: true}
+	if len(cleanup.Steps) > 0 {
+		ref.Cleanup = &cleanup
+	}
 	written := x.endPlan(record.KindPlanVoid, by.Actor, record.Body{From: by.From, Plan: &ref})
 	if written && by.Verb == Advance {
 		written = x.rec.append(record.KindSkipped, by.Actor, record.Body{From: by.From, Plan: &record.PlanRef{Of: p.Called(), Phase: p.Phase}})
 	}
-	if written && len(cleanup.Steps) > 0 {
-		written = x.approve(&planner.Built{Plan: cleanup}, by)
-	}
-	if !written {
+	if !written || !x.startCleanup(by) {
 		return refuse("journal", 3, "blocked: journal: %v", x.rec.broken)
 	}
 	return nil
+}
+
+func (x *runner) startCleanup(by Command) bool {
+	cleanup := x.rec.state.Cleanup
+	return cleanup == nil || x.approve(&planner.Built{Plan: *cleanup}, by)
+}
+
+// finishCancellation writes the remaining entries of a cancellation, also after a crash between them.
+func (x *runner) finishCancellation() {
+	if !x.eval.seen || x.eval.lock.Denied() || x.rec.broken != nil {
+		return
+	}
+	by := Command{Actor: service}
+	if s := x.rec.state; s.Canceled == nil || !s.Uncommitted() {
+		x.startCleanup(by)
+	} else if err := x.cancelPlan(by, s.Canceled.Why); err != nil {
+		x.rec.fail(err)
+	}
 }
 
 // skipsRunning reports whether a request skips the optional plan that is running.

@@ -93,7 +93,7 @@ func (m *Machine) Subscribe() (news <-chan struct{}, giveBack func()) {
 func (m *Machine) statusInput() status.Input {
 	in := status.Input{Situation: m.run.situation(), Name: m.cfg.Name, Config: m.rec.live, State: m.rec.state, Clock: m.rec.clock,
 		Seen: m.eval.seen, Pulse: m.eval.pulse, OfferFault: m.eval.offer.fault, Decision: m.run.decision, Hold: m.run.hold, Now: m.deps.Now(),
-		Monitor: m.monitor, Blobs: m.deps.Blobs, Inherited: m.run.inherited, CanaryRunning: m.canary.running, CanaryError: m.canary.startError}
+		Monitor: m.run.monitor, Blobs: m.deps.Blobs, Inherited: m.run.inherited, CanaryRunning: m.canary.running, CanaryError: m.canary.startError}
 	in.Config.Windows = m.windows()
 	if approvers := m.approvers.Load(); approvers != nil {
 		in.Config.Approvers = *approvers

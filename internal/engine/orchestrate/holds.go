@@ -52,8 +52,8 @@ func (x *runner) restrain(d phases.Decision) phases.Decision {
 	case s.Scheduled != nil && s.Scheduled.Digest == d.Offer.Digest:
 		x.hold = x.unattendedHold(*d.Offer, s.Scheduled.NotBefore)
 		// The start records the short ISRs as a baseline, which would hide an outage that has just begun.
-		if x.hold == nil && catalog.Irreversible(s.Scheduled.Plan) && x.suspectedOutage() != "" {
-			return phases.Decision{Verb: phases.Wait, Why: x.suspectedOutage()}
+		if why := x.suspectedOutage(); why != "" && x.hold == nil && catalog.Irreversible(s.Scheduled.Plan) {
+			return phases.Decision{Verb: phases.Wait, Why: why}
 		}
 	case s.Scheduled == nil && phases.StartsUnattended(x.cfg, x.rec.state, *d.Offer):
 		x.hold = x.unattendedHold(*d.Offer, time.Time{})
@@ -142,12 +142,7 @@ func (x *runner) startScheduled(p plan.Plan) bool {
 
 // expireSchedule cancels an approval whose chosen time has been missed.
 func (x *runner) expireSchedule() {
-	var notAfter time.Time
-	if s := x.rec.state; s.Scheduled != nil {
-		notAfter = s.Scheduled.NotAfter
-	} else if s.Uncommitted() {
-		notAfter = s.Run.NotAfter
-	}
+	notAfter := x.rec.state.UnusedApproval().NotAfter
 	missed := !notAfter.IsZero() && x.deps.Now().After(notAfter)
 	if missed && x.eval.seen && !x.eval.lock.Denied() {
 		x.cancelApproval(record.Unscheduled{Why: "the plan could not start by " + schedule.Clock(notAfter)})

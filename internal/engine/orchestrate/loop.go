@@ -79,9 +79,9 @@ func (m *Machine) take(s facts.Snapshot) {
 	m.eval.judge()
 	m.run.expireOverrides()
 	m.rec.account(m.eval.Snapshot, m.eval.Judgement, m.eval.pollGap(), now)
-	m.monitor = m.monitor.Observe(m.statusInput(), m.eval.memory)
-	m.run.watchApproval(m.monitor)
-	m.incidents.observe(m.monitor, now)
+	m.run.monitor = m.run.monitor.Observe(m.statusInput(), m.eval.memory)
+	m.run.watchApproval()
+	m.incidents.observe(m.run.monitor, now)
 }
 
 // turn takes the consequences of one event. Actions get ctx, which outlives the loop.

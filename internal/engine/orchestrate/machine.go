@@ -15,7 +15,6 @@ import (
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/execute"
 	"migrator/internal/engine/observe"
-	"migrator/internal/engine/status"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
@@ -144,7 +143,6 @@ type Machine struct {
 	repair  *stateRepair
 	reboots *rebootCheck // finds nodes that would not start after a reboot
 
-	monitor   status.Monitor
 	incidents incidentLog
 	board     *board
 	chart     chart

@@ -16,6 +16,11 @@ func (c *commander) override(w *waiting) (err error, again bool) {
 	if err != nil {
 		return err, false
 	}
+	unused := c.rec.state.UnusedApproval()
+	cancels := unused.Irreversible && accepted != nil && len(accepted.Lost) > 0
+	if cancels && w.Digest != "" {
+		return refuse("stale-digest", 4, "declaring broker %d lost cancels the earlier approval of %s; nothing was changed: declare it lost without --digest, and then review the plan again", accepted.Lost[0], unused.Plan), false
+	}
 	var approved approval
 	if w.Digest != "" {
 		if approved, err, again = c.checkApprovalWith(w, accepted); err != nil {
@@ -23,7 +28,7 @@ func (c *commander) override(w *waiting) (err error, again bool) {
 		}
 	}
 	if accepted != nil {
-		if _, unused := c.rec.state.UnusedApproval(); unused && len(accepted.Lost) > 0 {
+		if cancels {
 			c.run.cancelApproval(record.Unscheduled{Why: fmt.Sprintf("broker %d was declared lost after the approval", accepted.Lost[0])})
 		}
 		err = c.note(w.request, record.KindAccepted, record.Body{Accepted: accepted})

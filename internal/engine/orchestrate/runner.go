@@ -78,6 +78,7 @@ const maxDecisionsPerEvent = 50 // guards against an infinite loop
 // decide evaluates the gates and executes decisions until nothing more can be done now.
 func (x *runner) decide(ctx context.Context) {
 	for range maxDecisionsPerEvent {
+		x.finishCancellation()
 		x.expireSchedule()
 		x.eval.judge()
 		x.cancelPending()

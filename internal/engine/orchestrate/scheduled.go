@@ -13,14 +13,13 @@ import (
 
 // watchApproval cancels the unused approval of an irreversible plan when the situation has changed.
 // The gates see only the moment of the first action, by which a fault may be gone.
-func (x *runner) watchApproval(monitor status.Monitor) {
-	x.monitor = monitor
+func (x *runner) watchApproval() {
 	s := x.rec.state
-	approval, unused := s.UnusedApproval()
-	if !unused || x.eval.lock.Denied() {
+	approval := s.UnusedApproval()
+	if !approval.Irreversible || x.eval.lock.Denied() {
 		return
 	}
-	if c, ok := monitor.Critical(x.toleratedConditions()...); ok {
+	if c, ok := x.monitor.Critical(x.toleratedConditions()...); ok {
 		x.cancelApproval(record.Unscheduled{Why: "a critical condition occurred while it waited (" + strings.TrimSuffix(c.Headline, ".") + ")", Unhealthy: true})
 		return
 	}
@@ -72,16 +71,13 @@ func (x *runner) suspectedOutage() string {
 	return ""
 }
 
-// cancelApproval ends a scheduled plan or an unused approval.
+// cancelApproval ends the unused approval, and the plan if that has started.
 func (x *runner) cancelApproval(u record.Unscheduled) bool {
-	approval, _ := x.rec.state.UnusedApproval()
+	approval := x.rec.state.UnusedApproval()
 	u.Plan, u.Digest = approval.Plan, approval.Digest
-	if x.rec.state.Uncommitted() {
-		if err := x.cancelPlan(Command{Actor: service}, u.Why); err != nil {
-			x.rec.fail(err)
-		}
-	}
-	return x.rec.append(record.KindUnscheduled, service, record.Body{Unscheduled: &u})
+	written := x.rec.append(record.KindUnscheduled, service, record.Body{Unscheduled: &u})
+	x.finishCancellation()
+	return written
 }
 
 // watchFromDrill keeps the election of a drill from counting against a scheduled plan.

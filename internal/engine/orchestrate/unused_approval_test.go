@@ -12,6 +12,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 func (f *fork) loseMajority() {
@@ -107,6 +108,17 @@ func TestUncommittedFinalize_IsTreatedLikeAScheduledPlan(t *testing.T) {
 			f.stopsNothing(func() { f.lose(4); f.give(orchestrate.Resume) })
 			f.expect("a new offer", isOffered("finalize"))
 		},
+		"a loss and an approval in one command": func(f *fork) {
+			digest := f.m.Status().Plan.Digest
+			f.approveAndPause()
+			f.c.Crash(4, true)
+			time.Sleep(30 * time.Second) // its session expires
+			both := orchestrate.Command{Verb: orchestrate.Advance, Accept: nodeName(4), Reason: "hardware", Digest: digest}
+			_ = requireRefusal(f.t, doAsApprover(f.t, f.run, "ann", both), "stale-digest")
+			if s := f.m.Status(); s.Canceled != nil {
+				f.t.Errorf("the rejected command canceled the approval: %s", s.Canceled.Why)
+			}
+		},
 		"one election": func(f *fork) {
 			f.approveAndPause()
 			f.c.Failover()
@@ -135,6 +147,35 @@ func TestUncommittedFinalize_IsTreatedLikeAScheduledPlan(t *testing.T) {
 			f.expect("the end, without another approval", hasRunStatus(status.Finished))
 		},
 	}, "freeze date", "withdraw", "strict soak policy", "a broker is declared lost", "approval during an outage")
+}
+
+func TestCancellation_ContinuesAfterACrash(t *testing.T) {
+	t.Parallel()
+	crashAfter := func(last record.Kind) func(*fork) {
+		return func(f *fork) {
+			f.approve("ann", time.Time{})
+			f.expect("the first restart", func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.Roll })
+			f.give(orchestrate.Pause)
+			f.stopsNothing(func() {
+				f.restartWatching(func(_ uint64, kind string, _ record.Body) bool { return kind == string(last) })
+				f.loseMajority()
+				<-f.ended
+				time.Sleep(time.Minute) // the next service sees a healthy cluster
+				f.restart()
+				f.give(orchestrate.Resume)
+			})
+			if frozen, hooked := f.c.Frozen(); frozen || len(hooked) > 0 {
+				f.t.Errorf("the hooks were not undone: frozen %t, nodes %v", frozen, hooked)
+			}
+			if f.m.Status().Canceled == nil {
+				f.t.Error("the status does not report the cancellation")
+			}
+		}
+	}
+	worldAt(t, "finalize").forkEach(t, map[string]func(*fork){
+		"before the plan is voided": crashAfter(record.KindUnscheduled),
+		"before the cleanup":        crashAfter(record.KindPlanVoid),
+	})
 }
 
 func TestFinalize_IsOfferedAgainAfterAnElectionHasFinalized(t *testing.T) {

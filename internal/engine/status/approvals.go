@@ -113,7 +113,7 @@ func (s *Status) describeApprovals(in Input) {
 		}
 		t.Problem, t.Headline, t.Why = "", "The revert to "+plan.Goal(a.Plan, a.Phase)+" needs a second approval.", why
 		t.ToDo, t.Act = "Review the revert, then approve it, or cancel it with `migrator migration withdraw "+s.Name+"`.", act("revert", "Review the revert", command)
-		if approved, _ := in.State.UnusedApproval(); approved.Digest != a.Digest {
+		if approved := in.State.UnusedApproval(); approved.Digest != "" && approved.Digest != a.Digest {
 			t.ToDo = "Review the revert, then approve it. `migrator migration withdraw " + s.Name + "` cancels the approved plan " + approved.Plan + ", and a second run cancels the revert."
 		}
 	case t.Problem != "" && !t.DiscouragesApproval():

@@ -34,7 +34,7 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	if b.Automatic() && b.Gate != gates.OneDriver {
 		p.Action = humanize.Sentences(p.Action, "The block then ends automatically.")
 	}
-	if in.finalizeRuns() && revertOf(*in).Possible && b.Gate != gates.OneDriver {
+	if in.State.Finalizing() && revertOf(*in).Possible && b.Gate != gates.OneDriver {
 		p.Action += " Finalize then continues and cannot be undone, so decide on a revert before that."
 	}
 	p.ID, p.Since, p.rank, p.Transient = StepBlocked, b.At, halting, false

@@ -82,7 +82,7 @@ const staleMigrationVersion = "KRaft Migration ZNode failed"
 // finalize the migration, as the election of a controller without the migration flag would.
 func mayFailOver(in *Input) bool {
 	leader, known := in.leader.Get()
-	if !known || in.finalizeRuns() || slices.ContainsFunc(leader.Voters, func(r facts.Replica) bool { return !gates.HealthyVoter(leader, r) }) {
+	if !known || in.State.Finalizing() || slices.ContainsFunc(leader.Voters, func(r facts.Replica) bool { return !gates.HealthyVoter(leader, r) }) {
 		return false
 	}
 	return len(in.Inventory.Controllers) >= 3 && !slices.ContainsFunc(in.Inventory.Controllers, func(n cluster.Node) bool {

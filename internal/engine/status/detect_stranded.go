@@ -18,7 +18,7 @@ func (p Problem) askingForPlan(in *Input) Problem {
 		return p.running("Run %s again, and approve its new plan."+orDeclareLost, revertAct(in, phases.RevertTarget(in.State)))
 	}
 	switch n, _ := in.Config.Node(p.Nodes[0]); {
-	case in.finalizeRuns():
+	case in.State.Finalizing():
 		return p.running("Run %s now, because an election would cut the broker off."+orDeclareLost, revertAct(in, cluster.Load))
 	case phases.NeedsNewAttempt(in.State, n):
 		return p.running("Run %s, and approve the plan that restarts the broker. The soak then begins again.", retryAct(in))

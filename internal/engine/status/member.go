@@ -36,7 +36,7 @@ func absentBrokers(in *Input) (out []string) {
 // unlistedCanWait reports that nodes outside migrations.yaml only block the plan, and endanger
 // nothing. A broker can join later, unless the cluster is about to lose ZooKeeper or its quorum.
 func unlistedCanWait(in *Input) bool {
-	leaving := in.State.Phase == cluster.Finalize || in.finalizeRuns() || in.reverts()
+	leaving := in.State.Phase == cluster.Finalize || in.State.Finalizing() || in.reverts()
 	return !leaving && !slices.ContainsFunc(in.Located.Unlisted, func(n cluster.Node) bool { return n.Role == cluster.Controller })
 }
 

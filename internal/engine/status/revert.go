@@ -35,14 +35,10 @@ func (r Revert) Discouraged() bool {
 	return r.Availability == RevertOnHold || r.Availability == RevertUnsafe
 }
 
-func (in *Input) finalizeRuns() bool {
-	return in.State.Run != nil && in.State.Run.Plan.Called() == string(cluster.Finalize)
-}
-
 // judged combines the available routes with the problems that block them.
 func (r Revert) judged(in *Input, problems []Problem) Revert {
 	// While finalize runs, an unknown route may be one that has just closed.
-	finalizing := in.State.Phase == cluster.Finalize || in.finalizeRuns()
+	finalizing := in.State.Phase == cluster.Finalize || in.State.Finalizing()
 	r = r.withAvailability(in, problems, finalizing)
 	if !finalizing || in.State.Onward {
 		return r

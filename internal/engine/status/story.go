@@ -177,7 +177,7 @@ func (p Problem) effectOnPlan(in *Input) string {
 		return ""
 	case p.rank == background:
 		return "The plan continues while its gates pass, so you need not pause it."
-	case in.finalizeRuns() && revertOf(*in).Possible:
+	case in.State.Finalizing() && revertOf(*in).Possible:
 		return "Finalize continues whenever its gates pass. Let it finish, unless you intend to revert: in that case, pause first."
 	case len(in.State.StoppedByUs()) > 0:
 		return "migrator finishes the restart of " + nodeList(*in, in.State.StoppedByUs()) + " that it has begun. " + planWaitsNote

@@ -177,7 +177,7 @@ func restartHeadline(in Input, step plan.Step) string {
 	if len(step.Batch) > 1 {
 		position = fmt.Sprintf("%d to %d of %d", done+1, done+len(step.Batch), total)
 	}
-	if in.finalizeRuns() {
+	if in.State.Finalizing() {
 		return "Finalizing: restarting controller " + position + "."
 	}
 	if version := step.Installs()[step.Batch[0]]; version != "" {

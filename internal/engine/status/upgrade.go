@@ -26,8 +26,7 @@ func (p Plan) Goal() string { return plan.Goal(p.Name, p.Phase) }
 // Final reports whether the plan is irreversible. Approving such a plan requires the name of the
 // migration.
 func (p Plan) Final() bool {
-	entry, _ := catalog.Named(p.Goal())
-	return entry.Confirm && !p.Revert
+	return !p.Revert && catalog.Irreversible(p.Goal())
 }
 
 // Skippable returns the name of the current plan if it is optional and can be skipped, or "".

@@ -118,6 +118,9 @@ func subjectSet(subjects []string) map[string]bool {
 
 // OfflineOverridden reports whether an override covers every offline partition.
 func OfflineOverridden(overrides []Acceptance, s facts.Snapshot) bool {
+	if !slices.ContainsFunc(overrides, func(a Acceptance) bool { return a.Gate == NoOffline }) {
+		return false
+	}
 	offline := Verdict{Gate: NoOffline}
 	partitions, known := s.Partitions().Get()
 	for _, p := range partitions {

@@ -26,7 +26,7 @@ func Apply(s State, e Event) (State, error) {
 	if err := next.apply(e); err != nil {
 		return s, fmt.Errorf("journal entry %d (%s): %w", e.Seq, e.Kind, err)
 	}
-	if _, unused := next.UnusedApproval(); !unused {
+	if !next.UnusedApproval().Irreversible {
 		next.Watched = Soak{}
 	}
 	return next, nil
@@ -147,6 +147,7 @@ func (s *State) applyToRun(e Event) error {
 		}
 		if e.Body.Plan != nil && e.Body.Plan.Abandoned {
 			s.Blocked, s.Reversed = nil, s.Reversed || !s.Run.Plan.AdHoc
+			s.Cleanup = e.Body.Plan.Cleanup
 		} else if s.Reverting() {
 			s.VoidedRevert = s.Run.Plan.Phase
 		}
@@ -215,6 +216,7 @@ func (s *State) approve(a Approved, e Event) {
 	if a.Plan.Revert || a.Plan.Member != nil { // they were given for the running or the offered plan
 		s.endTemporaryOverrides()
 	}
+	s.Cleanup = nil
 	if s.Suspended = nil; a.Plan.Member != nil {
 		s.suspend(a)
 	}

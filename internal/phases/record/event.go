@@ -249,6 +249,8 @@ type PlanRef struct {
 	Why    string        `json:"why,omitempty"`
 	// Abandoned: an operator voided the plan, which also ends its block.
 	Abandoned bool `json:"abandoned,omitempty"`
+	// Cleanup is in this entry so that a crash before its approval cannot lose it.
+	Cleanup *plan.Plan `json:"cleanup,omitempty"`
 }
 
 // Blocked lasts until a retry, a revert, or what Gate or Ends names.

@@ -42,6 +42,8 @@ type State struct {
 	// Scheduled is the approval of a plan that has not started; Canceled the last one that lapsed.
 	Scheduled *Schedule
 	Canceled  *Cancellation
+	// Cleanup undoes the preparations of an abandoned plan, and has not started yet.
+	Cleanup *plan.Plan
 	// Watched continues the soak's comparison while an approval of finalize is unused. It counts no time.
 	Watched Soak
 	// Raised are the conditions that have not been cleared.

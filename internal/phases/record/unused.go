@@ -2,29 +2,43 @@ package record
 
 import (
 	"slices"
+	"time"
 
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
 )
 
-// UnusedApproval is an approval of an irreversible plan that has not changed the cluster yet.
+// UnusedApproval is an approval of a forward plan that has not changed the cluster yet.
 type UnusedApproval struct {
 	Plan, Digest string
+	// Irreversible is true if the plan cannot be reverted, so that a fault must cancel the approval.
+	Irreversible bool
 	// Single is true if the plan would proceed on the approval of one user.
 	Single bool
+	// NotAfter is the latest start, if the approver chose a time.
+	NotAfter time.Time
 }
 
-// UnusedApproval returns the scheduled, running or first approval that a fault must cancel.
-func (s State) UnusedApproval() (UnusedApproval, bool) {
+// UnusedApproval returns the scheduled, uncommitted or first approval, or the zero value.
+func (s State) UnusedApproval() (a UnusedApproval) {
 	switch {
 	case s.Scheduled != nil:
-		return UnusedApproval{s.Scheduled.Plan, s.Scheduled.Digest, s.Scheduled.First == nil}, catalog.Irreversible(s.Scheduled.Plan)
+		a = UnusedApproval{Plan: s.Scheduled.Plan, Digest: s.Scheduled.Digest, Single: s.Scheduled.First == nil, NotAfter: s.Scheduled.NotAfter}
 	case s.Uncommitted():
-		return UnusedApproval{s.Run.Plan.Called(), s.Run.Plan.Digest, !s.Run.TwoApprovers}, true
-	case s.Agreed != nil:
-		return UnusedApproval{Plan: s.Agreed.Plan, Digest: s.Agreed.Digest}, !s.Agreed.Revert
+		a = UnusedApproval{Plan: s.Run.Plan.Called(), Digest: s.Run.Plan.Digest, Single: !s.Run.TwoApprovers, NotAfter: s.Run.NotAfter}
+	case s.Agreed != nil && !s.Agreed.Revert:
+		a = UnusedApproval{Plan: s.Agreed.Plan, Digest: s.Agreed.Digest}
+	default:
+		return a
 	}
-	return UnusedApproval{}, false
+	a.Irreversible = catalog.Irreversible(a.Plan)
+	return a
+}
+
+// Finalizing reports whether the plan finalize is running.
+func (s State) Finalizing() bool {
+	return s.Run != nil && s.Run.Plan.Called() == string(cluster.Finalize)
 }
 
 // Uncommitted reports that an irreversible plan is running, and that its first action that

@@ -118,7 +118,7 @@ func (w *writer) title() {
 	if w.afterControllers() {
 		w.para("No controller was running when this runbook was generated, so it assumes that an earlier revert stopped them. If they crashed instead, start them, wait for dual write, and generate the runbook again. Otherwise, changes that have not reached ZooKeeper are lost.")
 	}
-	if row, _ := catalog.Named(p.Of); row.Confirm && !p.Revert {
+	if catalog.Irreversible(p.Of) {
 		w.para("**This plan cannot be reverted.**")
 	}
 	if p.Called() == string(cluster.Finalize) {
