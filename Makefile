@@ -17,7 +17,7 @@ export GOFLAGS := $(GOFLAGS) $(BUILD_FLAGS)
 # The compiler and the linters spend much of their time on garbage collection.
 lint check test: export GOGC = 400
 
-.PHONY: help build lint check test nightly affected suites quorum sim demo rehearse jars sshd kdc chromium pictures gallery promtool hosts hosts-tools update fix fuzz bench licences install package macos vuln go clean
+.PHONY: help build lint check test nightly affected suites results quorum sim demo rehearse jars sshd kdc chromium pictures gallery promtool hosts hosts-tools update fix fuzz bench licences install package macos vuln go clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
@@ -40,19 +40,25 @@ lint: ## gofmt, go vet, staticcheck and errcheck
 check: lint ## lint and the short tests, without Kafka; only what changed runs again
 	$(GO) test -short -vet=off -p 8 $$($(GO) list ./... | grep -v /test/lab)
 
-test: ## run the tests that CI runs, including those on real Kafka
-	GO="$(GO)" MAKE="$(MAKE)" sh test/run.sh
+test: go ## run the tests that CI runs, including those on real Kafka
+	@GO="$(GO)" MAKE="$(MAKE)" sh test/run.sh
 
 NIGHTLY = GO="$(GO)" $(GO) run ./test/nightly $(if $(BUDGET),-budget $(BUDGET))
+# Only from the command line, because some shells export GROUP.
+given = $(if $(filter command,$(origin $(1))),$($(1)))
+SELECTION = -groups "$(call given,GROUP)" -since "$(call given,SINCE)" -files "$(call given,FILES)" $(if $(call given,FAILED),-failed) $(SUITE)
 
-nightly: jars sshd kdc chromium promtool ## run the long suites, the stalest first; SUITE=upgrades selects one, and BUDGET=30m limits the time
-	$(NIGHTLY) $(SUITE)
+nightly: jars sshd kdc chromium promtool ## run the long suites; GROUP=quorum or SUITE=revert selects, FAILED=1 repeats the failed tests, and BUDGET=30m limits the time
+	@$(NIGHTLY) $(SELECTION)
 
-affected: jars sshd kdc chromium promtool ## run the long suites whose paths have changed since their last pass
-	$(NIGHTLY) -affected $(SUITE)
+affected: jars sshd kdc chromium promtool ## run the long suites that are due; SINCE=main runs those of your change, once
+	@$(NIGHTLY) -affected $(SELECTION)
 
-suites: ## show the last pass, the cost and the state of each long suite
-	@$(NIGHTLY) -list
+suites: ## show the groups of long suites and their state; SINCE=main or FILES=PATH shows those of a change
+	@$(NIGHTLY) -list $(SELECTION)
+
+results: ## write the passes of a release candidate to test/nightly/results.json
+	@$(NIGHTLY) -publish
 
 hosts: jars hosts-tools ## migrate, revert and finalize on seven hosts with systemd, SSH and sudo; needs root
 	MIGRATOR_HOSTS=1 $(GO) test -count=1 -v -timeout 60m -run 'TestHosts_MigrateAndRevert|TestUnit_' ./test/hosts
@@ -74,13 +80,13 @@ jars: ## download the JARs of Kafka and ZooKeeper into .lab with Maven
 	@$(STAGE) "Getting Java and Kafka $(KAFKA_VERSION)" sh internal/rehearse/lab/jars.sh $(KAFKA_VERSION) .lab/kafka-$(KAFKA_VERSION)
 
 sshd: ## install the OpenSSH server, sudo and BusyBox for the node access tests; needs root if they are missing
-	@sh internal/remote/sshtest/install.sh
+	@$(STAGE) "Getting OpenSSH, sudo and BusyBox" sh internal/remote/sshtest/install.sh
 
 kdc: ## install MIT Kerberos for the tests of GSSAPI; needs root if it is missing
-	@sh internal/remote/connect/kdctest/install.sh
+	@$(STAGE) "Getting Kerberos" sh internal/remote/connect/kdctest/install.sh
 
 chromium: ## install Chromium, axe-core, nginx and an OpenID Connect provider for the tests of the dashboard
-	@sh test/browser/install.sh .lab/axe.min.js
+	@$(STAGE) "Getting Chromium, nginx and a login provider" sh test/browser/install.sh .lab/axe.min.js
 
 pictures: chromium ## regenerate the screenshots of the README and the manual
 	mkdir -p docs/pictures
@@ -91,7 +97,7 @@ gallery: chromium ## save every page at 3, 60 and 1,000 brokers into .lab/galler
 	MIGRATOR_GALLERY=$(CURDIR)/.lab/gallery $(GO) test -count=1 -timeout 20m ./test/browser -run TestGallery
 
 promtool: ## install Prometheus and promtool into .lab, for the tests of metrics and alerts
-	@sh test/monitoring/install.sh .lab/promtool
+	@$(STAGE) "Getting Prometheus" sh test/monitoring/install.sh .lab/promtool
 
 update: ## rewrite golden files and docs/reference; review the diff before you commit it
 	$(GO) test ./internal/configgen ./internal/config ./internal/preflight/draft ./internal/phases/runbook ./web ./cmd/migrator -update

@@ -19,12 +19,15 @@ background=
 trap '[ -z "$background" ] || kill -TERM "-$background" 2>/dev/null || true; rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 
+stage='sh deploy/package/stage.sh'
+$stage 'Getting Go modules' "$go" list -deps -test -f '{{""}}' ./...
 # The build, which both branches below need, uses the time that downloads leave idle.
 CPU_NAME='(go build)' setsid "$work/cputime.sh" $uncollected "$go" build ./... &
 background=$!
 ${MAKE:-make} --no-print-directory jars sshd kdc chromium promtool
+echo 'Building, linting and testing; this takes 10 to 15 minutes on two cores.'
 wait "$background"
-others=$("$go" list ./... | grep -Ev '/(test/(lab|install|wide|browser)|internal/remote|engine/orchestrate)$')
+others=$("$go" list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | grep -Ev '/(test/(lab|install|wide|browser)|internal/remote|engine/orchestrate)$')
 
 # Linux shares processors between sessions before it looks at nice values, and each
 # node of the lab has a session. So the background work gets one with a low priority.
@@ -32,7 +35,7 @@ setsid nice -n 19 sh -c "
 	{ echo 19 > /proc/self/autogroup; } 2>/dev/null
 	status=0
 	$run ./internal/engine/orchestrate &
-	CPU_NAME='(make lint)' $work/cputime.sh ${MAKE:-make} --no-print-directory lint || status=1
+	CPU_NAME='(make lint)' $work/cputime.sh $stage Linting ${MAKE:-make} --no-print-directory lint || status=1
 	wait \$! || status=1
 	exit \$status
 " > "$work/background" 2>&1 &
@@ -46,8 +49,9 @@ cat "$work/background"
 
 times > "$work/total"
 printf '\n%7s %7s  %s\n' 'CPU s' 'wall s' 'package'
-sort -rn "$CPU_LOG"
+sort -rn "$CPU_LOG" | awk -v all="${V:-}" 'all || NR <= 10 { print; next } { rest += $1 } END { if (!all) printf "%7.0f %7s  (other packages)\n", rest, "" }'
 awk -F '[ms ]+' 'NR == FNR { split($0, field, " "); listed += field[1]; next }
 	FNR == 2 { total = $1 * 60 + $2 + $3 * 60 + $4
 		printf "%7.0f %7s  (installing tools, compiling and linking tests)\n%7.0f %7s  total\n", total - listed, "", total, "" }' "$CPU_LOG" "$work/total"
+if [ "$status" = 0 ]; then echo 'All tests passed.'; else echo 'FAILED: see the messages above.' >&2; fi
 exit "$status"

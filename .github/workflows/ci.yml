@@ -6,6 +6,10 @@ on:
   schedule:
     - cron: "0 1 * * *"
   workflow_dispatch:
+    inputs:
+      since:
+        description: Run the groups that the change since this commit affects
+        default: origin/main
 
 permissions:
   contents: read
@@ -33,12 +37,14 @@ jobs:
         with: {go-version: "1.26", check-latest: true}
       - run: make vuln
 
-  # Runs the stalest long suites. Their runner is root on its host, so pull requests do not start them.
+  # Start this job once near the end of a change. At night, it runs the groups that are due on main,
+  # which for a release candidate is all of them.
+  # Its runner is root on its host, so pull requests do not start it.
   suites:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: [self-hosted, suites]
     concurrency: suites
-    timeout-minutes: 300
+    timeout-minutes: 900
     steps:
       - uses: actions/checkout@v4
         with:
@@ -50,15 +56,17 @@ jobs:
         id: results
         uses: actions/cache/restore@v4
         with:
-          path: test/nightly/results.json
+          path: .lab/results.json
           key: suites-${{ hashFiles('test/nightly/results.json') }}-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: suites-${{ hashFiles('test/nightly/results.json') }}-
-      - run: make nightly BUDGET=4h
+      - run: make affected SINCE="$SINCE"
+        env:
+          SINCE: ${{ inputs.since }}
       - if: always()
         uses: actions/cache/save@v4
         with:
-          path: test/nightly/results.json
+          path: .lab/results.json
           key: ${{ steps.results.outputs.cache-primary-key }}
       - if: always()
         uses: actions/upload-artifact@v4
-        with: {name: results, path: test/nightly/results.json}
+        with: {name: results, path: .lab/results.json, include-hidden-files: true}

@@ -1,5 +1,5 @@
-// Command nightly runs the long test suites of suites.yaml, and records in results.json
-// the commit at which each one last passed. The Makefile runs it from the repository root.
+// Command nightly runs the long test suites of suites.yaml, and records the commit at which
+// each one last passed. The Makefile runs it from the repository root.
 package main
 
 import (
@@ -8,7 +8,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"os/signal"
 	"slices"
@@ -19,27 +18,27 @@ import (
 	"time"
 )
 
-// selection is which suites to run.
-type selection struct {
-	names    []string // all if empty
-	affected bool     // only those whose last pass is outdated
-	budget   time.Duration
-}
-
 func main() {
 	var sel selection
 	list := flag.Bool("list", false, "show the state of each suite, and run none")
 	flag.BoolVar(&sel.affected, "affected", false, "run only the suites whose paths have changed since their last pass")
+	release := flag.Bool("publish", false, "write the results of a release to "+releasedResults)
+	groups := flag.String("groups", "", "select the suites of these groups")
+	files := flag.String("files", "", "select the suites that a change to these paths affects")
+	flag.StringVar(&sel.since, "since", "", "select the suites that the change since this commit affects")
+	flag.BoolVar(&sel.failed, "failed", false, "run only the tests that failed in the last run")
 	flag.DurationVar(&sel.budget, "budget", 0, "start no further suite that would end after this time")
 	flag.Parse()
-	sel.names = flag.Args()
+	sel.names, sel.groups, sel.files = flag.Args(), strings.Fields(*groups), strings.Fields(*files)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	r := runner{root: ".", out: os.Stdout, now: time.Now}
 	states, err := loadStates(r.root)
 	switch {
 	case err != nil:
 	case *list:
-		err = printStates(r.out, states)
+		err = r.list(states, sel)
+	case *release:
+		err = publish(r.root, states)
 	default:
 		err = r.runAll(ctx, states, sel)
 	}
@@ -50,30 +49,12 @@ func main() {
 	}
 }
 
-// choose keeps the order of the names, or else that of the states.
-func (sel selection) choose(states []state) ([]state, error) {
-	chosen := slices.Clone(states)
-	if len(sel.names) > 0 {
-		chosen = nil
-	}
-	for _, name := range sel.names {
-		i := slices.IndexFunc(states, func(s state) bool { return s.Name == name })
-		if i < 0 {
-			return nil, fmt.Errorf("unknown suite %q; `make suites` lists them", name)
-		}
-		chosen = append(chosen, states[i])
-	}
-	return slices.DeleteFunc(chosen, func(s state) bool {
-		return sel.affected && s.outdated == "" || sel.budget > 0 && s.unchanged
-	}), nil
-}
-
-var errFailed = errors.New("not every suite passed")
+var errFailed = errors.New("not every suite passed; after a fix, `make nightly FAILED=1` repeats the failed tests")
 
 // runAll continues after a failure. Background suites run beside the others, except
 // under a budget, because their duration then depends on what else runs.
 func (r runner) runAll(ctx context.Context, states []state, sel selection) error {
-	chosen, err := sel.choose(states)
+	chosen, err := sel.choose(r.root, slices.SortedStableFunc(slices.Values(states), stalestFirst))
 	if err != nil {
 		return err
 	}
@@ -118,7 +99,7 @@ func (r runner) runQueue(ctx context.Context, q *queue, budget time.Duration) {
 			continue
 		}
 		fmt.Fprintf(r.out, "=== suite %s: %s\n", s.Name, cmp.Or(s.outdated, "its last pass still holds"))
-		line, passed := r.run(ctx, s.suite)
+		line, passed := r.run(ctx, s)
 		fmt.Fprintf(r.out, "=== suite %s %s\n", s.Name, line)
 		q.summary += fmt.Sprintf("%-13s %s\n", s.Name, line)
 		if !passed {
@@ -127,10 +108,22 @@ func (r runner) runQueue(ctx context.Context, q *queue, budget time.Duration) {
 	}
 }
 
-func printStates(out io.Writer, states []state) error {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "SUITE\tLAST PASS\tCOMMIT\tTIME\tCPU\tSTATE")
-	for _, s := range states {
+// list prints the selected suites by group.
+func (r runner) list(states []state, sel selection) error {
+	chosen, err := sel.choose(r.root, states)
+	if err != nil {
+		return err
+	}
+	if len(chosen) == 0 {
+		fmt.Fprintln(r.out, "No suite needs to run.")
+		return nil
+	}
+	w := tabwriter.NewWriter(r.out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "GROUP AND SUITE\tLAST PASS\tCOMMIT\tTIME\tCPU\tSTATE")
+	for i, s := range chosen {
+		if i == 0 || chosen[i-1].group.Name != s.group.Name {
+			fmt.Fprintf(w, "%s\t\t\t\t\truns %s\n", s.group.Name, occasions[s.group.Tier])
+		}
 		pass := "-\t-\t-\t-"
 		if !s.Passed.IsZero() {
 			pass = fmt.Sprintf("%s\t%.8s\t%s\t%s", s.Passed.Format(time.DateOnly), s.Commit, s.cost(), time.Duration(s.CPUSeconds)*time.Second)
@@ -139,7 +132,10 @@ func printStates(out io.Writer, states []state) error {
 		if s.outdated != "" {
 			verdict = "outdated: " + s.outdated
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\n", s.Name, pass, verdict)
+		if len(s.Flaky) > 0 {
+			verdict += "; flaky: " + strings.Join(s.Flaky, ", ")
+		}
+		fmt.Fprintf(w, "  %s\t%s\t%s\n", s.Name, pass, verdict)
 	}
 	return w.Flush()
 }

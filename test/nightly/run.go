@@ -1,10 +1,8 @@
 package main
 
 import (
-	"bufio"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"migrator/internal/base/lists"
 )
 
 // runner runs suites in one checkout, and records their results.
@@ -23,106 +23,132 @@ type runner struct {
 	now  func() time.Time
 }
 
-// run runs one suite and returns its line of the summary.
-func (r runner) run(ctx context.Context, s suite) (summary string, passed bool) {
+// run runs one suite, or its tests in s.only, and returns its line of the summary.
+func (r runner) run(ctx context.Context, s state) (summary string, passed bool) {
 	commit, _ := git(r.root, "rev-parse", "HEAD")
 	clean := r.isAt(commit)
 	begun := r.now()
-	cpu, err := r.execute(ctx, s)
+	o := r.execute(ctx, s.suite, s.only)
 	ended := r.now()
 	took := ended.Sub(begun).Round(time.Second)
-	summary = fmt.Sprintf("passed in %s (%d CPU seconds)", took, int(cpu.Seconds()))
-	if err != nil {
-		summary = fmt.Sprintf("FAILED in %s: %v", took, err)
+	m := measurement{Commit: commit, Seconds: int(took.Seconds()), CPUSeconds: int(o.cpu.Seconds()), Definition: s.fingerprint()}
+	if len(s.only) > 0 {
+		m = s.FailedRun // the other tests have proven only that commit
+		if o.err != nil && len(o.failed) == 0 {
+			o.failed = s.only
+		}
+		if r.isAt(m.Commit) {
+			o.flaky = lists.Without(s.only, o.failed)
+		}
 	}
+	m.Flaky = slices.Concat(m.Flaky, o.flaky)
+	summary = o.summary(took)
 	switch {
 	case ctx.Err() != nil:
 		return fmt.Sprintf("interrupted after %s", took), false
 	case !clean || !r.isAt(commit):
-		return summary + "; not recorded, because it did not run on a commit", err == nil
+		return summary + "; not recorded, because it did not run on a commit", o.err == nil
 	}
 	at := ended.UTC().Truncate(time.Second)
 	unsaved := updateResult(r.root, s.Name, func(last *result) {
-		if err != nil {
-			last.Failed = at
+		if o.err != nil {
+			last.Failed, last.FailedRun, last.FailedTests = at, m, o.failed
 			return
 		}
-		*last = result{Commit: commit, Passed: at, Seconds: int(took.Seconds()), CPUSeconds: int(cpu.Seconds()), Definition: s.fingerprint()}
+		*last = result{measurement: m, Passed: at}
 	})
 	if unsaved != nil {
 		return fmt.Sprintf("%s; not recorded: %v", summary, unsaved), false
 	}
-	return summary, err == nil
+	return summary, o.err == nil
 }
 
 // isAt reports whether the working tree is that commit.
 func (r runner) isAt(commit string) bool {
-	updating.Lock() // an update has a temporary file in the tree
-	defer updating.Unlock()
 	changed, err := changedSince(r.root, commit)
 	return err == nil && len(changed) == 0
 }
 
-// execute returns the CPU time of the suite's processes. Containers are not among them.
-func (r runner) execute(ctx context.Context, s suite) (time.Duration, error) {
+type outcome struct {
+	err error
+	cpu time.Duration // without containers
+	// failed is empty if the failure cannot be attributed to single tests.
+	failed, flaky []string
+	raced         bool
+}
+
+func (o outcome) summary(took time.Duration) string {
+	line := fmt.Sprintf("passed in %s (%d CPU seconds)", took, int(o.cpu.Seconds()))
+	if o.err != nil {
+		line = fmt.Sprintf("FAILED in %s: %v", took, o.err)
+	}
+	if len(o.flaky) > 0 {
+		line += "; FLAKY: " + strings.Join(o.flaky, ", ")
+	}
+	return line
+}
+
+// execute repeats the failed tests once.
+func (r runner) execute(ctx context.Context, s suite, only []string) outcome {
 	if s.Prepare != "" {
 		if err := r.command(ctx, "sh", "-c", s.Prepare).Run(); err != nil {
-			return 0, fmt.Errorf("prepare: %w", err)
+			return outcome{err: fmt.Errorf("prepare: %w", err)}
 		}
 	}
-	if s.Run != "" {
-		cmd := r.command(ctx, "sh", "-c", s.Run)
-		if s.Background {
-			// Linux shares processors between sessions before it looks at nice values.
-			cmd = r.command(ctx, "nice", "-n", "19", "sh", "-c", "{ echo 19 > /proc/self/autogroup; } 2>/dev/null; "+s.Run)
-			cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-		}
-		err := cmd.Run()
-		return cpuTime(cmd), err
+	first := r.attempt(ctx, s, only)
+	// A busy host explains neither a data race nor a failure in virtual time, however rare they are.
+	conclusive := first.raced || s.Background
+	if len(first.failed) == 0 || conclusive || ctx.Err() != nil {
+		return first
 	}
-	cmd := r.command(ctx, goCommand(), "test", "-json", "-vet=off", "-count=1", "-timeout=80m", "-run=^("+strings.Join(s.Tests, "|")+")$", "./"+s.Package)
+	fmt.Fprintf(r.out, "=== suite %s: repeating %s\n", s.Name, strings.Join(first.failed, ", "))
+	second := r.attempt(ctx, s, first.failed)
+	second.cpu += first.cpu
+	if second.err == nil || len(second.failed) > 0 {
+		second.flaky = lists.Without(first.failed, second.failed)
+	}
+	return second
+}
+
+// attempt runs the named tests, or without any the whole suite.
+func (r runner) attempt(ctx context.Context, s suite, tests []string) outcome {
+	if len(tests) == 0 {
+		tests = s.Tests
+	}
+	cmd := r.suiteCommand(ctx, s, tests)
 	cmd.Stdout = nil
 	events, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()
 	}
 	if err != nil {
-		return 0, err
+		return outcome{err: err}
 	}
-	passed, unread := r.follow(events)
+	seen, unread := follow(events, r.out)
 	err = errors.Join(cmd.Wait(), unread)
-	// go test succeeds if a test is skipped or no longer exists.
-	if missing := slices.DeleteFunc(slices.Clone(s.Tests), func(name string) bool { return passed[name] }); len(missing) > 0 {
-		err = fmt.Errorf("did not pass: %s", strings.Join(missing, ", "))
+	failed := seen.notPassed(tests)
+	if len(failed) > 0 {
+		err = fmt.Errorf("did not pass: %s", strings.Join(failed, ", "))
 	}
-	return cpuTime(cmd), err
+	return outcome{err: err, cpu: cpuTime(cmd), failed: failed, raced: seen.raced}
 }
 
-// follow prints the output of go test -json, and returns the tests that passed.
-func (r runner) follow(events io.Reader) (map[string]bool, error) {
-	passed := map[string]bool{}
-	lines := bufio.NewReader(events)
-	for current := ""; ; {
-		line, err := lines.ReadBytes('\n')
-		var e struct{ Action, Test, Output string }
-		if json.Unmarshal(line, &e) != nil {
-			e.Output = string(line)
-		}
-		if e.Output != "" && e.Test != "" && e.Test != current {
-			current = e.Test
-			fmt.Fprintln(r.out, "=== NAME ", current) // as go test -v does for parallel tests
-		}
-		fmt.Fprint(r.out, e.Output)
-		if e.Action == "pass" {
-			passed[e.Test] = true
-		}
-		if errors.Is(err, io.EOF) {
-			return passed, nil
-		}
-		if err != nil {
-			return passed, err
-		}
+func (r runner) suiteCommand(ctx context.Context, s suite, tests []string) *exec.Cmd {
+	flags := []string{"-json"}
+	if len(tests) > 0 {
+		flags = append(flags, "-run=^("+strings.Join(tests, "|")+")$")
 	}
+	switch {
+	case s.Run == "":
+		return r.command(ctx, goCommand(), append([]string{"test", "./" + s.Package, "-vet=off", "-count=1", "-timeout=80m"}, flags...)...)
+	case !s.Background:
+		return r.command(ctx, "sh", append([]string{"-c", s.Run, s.Name}, flags...)...)
+	}
+	// Linux shares processors between sessions before it looks at nice values.
+	script := "{ echo 19 > /proc/self/autogroup; } 2>/dev/null; " + s.Run
+	cmd := r.command(ctx, "nice", append([]string{"-n", "19", "sh", "-c", script, s.Name}, flags...)...)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	return cmd
 }
 
 func (r runner) command(ctx context.Context, name string, args ...string) *exec.Cmd {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"syscall"
 	"testing"
@@ -16,10 +17,14 @@ import (
 const threeSuites = `
 areas:
   core: [a, b/...]
+groups:
+  - {name: one, tier: engine, covers: [core], suites: [alpha]}
+  - {name: two, tier: area, covers: [b], suites: [beta]}
+  - {name: three, tier: area, covers: [c], suites: [gamma]}
 suites:
-  - {name: alpha, covers: [core], run: "echo alpha >> ran"}
-  - {name: beta, covers: [b], run: "echo beta >> ran; test ! -e broken"}
-  - {name: gamma, covers: [c], run: "echo gamma >> ran"}
+  - {name: alpha, run: "echo alpha >> ran"}
+  - {name: beta, run: "echo beta >> ran; test ! -e broken"}
+  - {name: gamma, run: "echo gamma >> ran"}
 `
 
 // checkout is a real git repository with a clock on which every suite takes ten minutes.
@@ -37,7 +42,7 @@ func newCheckout(t *testing.T, suites string) checkout {
 		return time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).Add(elapsed)
 	}}
 	c.write(suitesFile, strings.ReplaceAll(suites, ">> ran", "| tee -a clock >> ran"))
-	c.write(".gitignore", "ran\nclock\nbroken\n")
+	c.write(".gitignore", "ran\nclock\nbroken\n.lab\n")
 	for _, file := range []string{"a/x.go", "b/x.go", "b/sub/x.go", "c/x.go"} {
 		c.write(file, "package x\n")
 	}
@@ -66,15 +71,22 @@ func (c checkout) commit() {
 	c.git("commit", "-qm", "change")
 }
 
-// runs checks which suites a selection runs, and returns the error of the run.
-func (c checkout) runs(sel selection, want string) error {
+func (c checkout) states() []state {
 	c.t.Helper()
-	c.write("ran", "")
 	states, err := loadStates(c.root)
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	failure := c.runAll(c.t.Context(), states, sel)
+	return states
+}
+
+func (c checkout) publish() error { return publish(c.root, c.states()) }
+
+// runs checks which suites a selection runs, and returns the error of the run.
+func (c checkout) runs(sel selection, want string) error {
+	c.t.Helper()
+	c.write("ran", "")
+	failure := c.runAll(c.t.Context(), c.states(), sel)
 	ran, _ := os.ReadFile(filepath.Join(c.root, "ran"))
 	if got := strings.Join(strings.Fields(string(ran)), " "); got != want {
 		c.t.Fatalf("%+v ran %q, want %q (%v)", sel, got, want, failure)
@@ -95,6 +107,9 @@ func TestAffected_RunsTheSuitesOfChangedPaths(t *testing.T) {
 	c := newCheckout(t, threeSuites)
 	c.passes(affected, "alpha beta gamma")
 	c.passes(affected, "")
+	if err := c.publish(); err != nil {
+		t.Fatal(err)
+	}
 	c.commit() // the results themselves affect nothing
 	c.passes(affected, "")
 
@@ -114,7 +129,7 @@ func TestAffected_UncommittedChangesRunButProveNothing(t *testing.T) {
 	before, _ := loadResults(c.root)
 	c.write("c/new.go", "package x\n")
 	c.passes(affected, "gamma")
-	if after, _ := loadResults(c.root); after["gamma"] != before["gamma"] {
+	if after, _ := loadResults(c.root); !reflect.DeepEqual(after, before) {
 		t.Errorf("recorded %+v for an uncommitted change", after["gamma"])
 	}
 }
@@ -170,7 +185,7 @@ func TestRun_AnInterruptionRecordsNothing(t *testing.T) {
 	c := newCheckout(t, threeSuites)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, passed := c.run(ctx, suite{Name: "alpha", Run: "true"}); passed {
+	if _, passed := c.run(ctx, state{suite: suite{Name: "alpha", Run: "true"}}); passed {
 		t.Error("an interrupted suite passed")
 	}
 	if results, err := loadResults(c.root); err != nil || len(results) > 0 {
@@ -183,7 +198,7 @@ func TestRun_EveryListedTestMustPass(t *testing.T) {
 	c.write("go.mod", "module example\n")
 	c.write("p/p_test.go", "package p\n\nimport \"testing\"\n\nfunc TestPasses(t *testing.T) {}\n\nfunc TestSkips(t *testing.T) { t.Skip() }\n")
 	for test, want := range map[string]bool{"TestPasses": true, "TestSkips": false, "TestIsGone": false} {
-		if summary, passed := c.run(t.Context(), suite{Name: "p", Package: "p", Tests: []string{test}}); passed != want {
+		if summary, passed := c.run(t.Context(), state{suite: suite{Name: "p", Package: "p", Tests: []string{test}}}); passed != want {
 			t.Errorf("%s: %s", test, summary)
 		}
 	}
@@ -194,10 +209,11 @@ func TestAffectedBy_ASuiteOfListedTests(t *testing.T) {
 	c.write("lab/mine_test.go", "func TestMine(t *testing.T) {\n\tmine()\n}\n")
 	c.write("lab/other_test.go", "func TestOther(t *testing.T) {\n\tother()\n}\n")
 	c.write("lab/helper_test.go", "func helper() {}\n")
-	s := suite{Package: "lab", Tests: []string{"TestMine"}, Covers: []string{"a"}}
+	s := suite{Package: "lab", Tests: []string{"TestMine"}, group: group{Covers: []string{"a", "!a/quorum*"}}}
 	for file, want := range map[string]bool{
 		"lab/mine_test.go": true, "lab/helper_test.go": true, "lab/deleted_test.go": true, "lab/testdata/x": true, "lab/other_test.go": false,
-		"a/x.go": true, "a/x_test.go": false, "a/testdata/x": false, "a/sub/x.go": false, "ab/x.go": false, "go.sum": true,
+		"a/x.go": true, "a/x_test.go": false, "a/testdata/x": false, "a/sub/x.go": false, "ab/x.go": false, "a/quorum_x.go": false,
+		"go.sum": false, releaseFile: true,
 	} {
 		if got := s.affectedBy(c.root, file); got != want {
 			t.Errorf("%s: affected is %t", file, got)
@@ -207,19 +223,26 @@ func TestAffectedBy_ASuiteOfListedTests(t *testing.T) {
 
 func TestLoad_RejectsBadInput(t *testing.T) {
 	c := newCheckout(t, threeSuites)
-	if err := c.runs(selection{names: []string{"alpha", "delta"}}, ""); err == nil || !strings.Contains(err.Error(), "delta") {
-		t.Errorf("an unknown suite: %v", err)
+	for _, sel := range []selection{{names: []string{"alpha", "delta"}}, {groups: []string{"delta"}}, {files: []string{"a", "delta"}}, {since: "delta"}} {
+		if err := c.runs(sel, ""); err == nil || !strings.Contains(err.Error(), "delta") {
+			t.Errorf("%+v: %v", sel, err)
+		}
 	}
-	for entry, named := range map[string]string{
-		"{name: x, covers: [gone], run: y}":             "gone",
-		"{name: x, covers: [a], rnu: y}":                "rnu",
-		"{name: both, covers: [a], run: y, package: a}": "both",
-		"{name: bare, run: y}":                          "bare",
-		"{name: alpha, covers: [a], run: y}":            "alpha",
+	for _, edit := range []struct{ from, to, named string }{
+		{"covers: [c]", "covers: [gone]", "gone"},
+		{"covers: [c]", "covers: [c/gone*]", "gone"},
+		{"covers: [c], ", "", "three"},
+		{"tier: engine", "tier: weekly", "one"},
+		{"name: two", "name: one", "one"},
+		{"[gamma]", "[gamma, beta]", "beta"},
+		{"gamma, run", "gamma, rnu", "rnu"},
+		{"gamma, run", "gamma, package: a, run", "gamma"},
+		{"\nsuites:", "\nsuites:\n  - {name: bare, run: y}", "bare"},
+		{"\nsuites:", "\nsuites:\n  - {name: alpha, run: y}", "alpha"},
 	} {
-		c.write(suitesFile, threeSuites+"  - "+entry+"\n")
-		if _, err := loadSuites(c.root); err == nil || !strings.Contains(err.Error(), named) {
-			t.Errorf("%s: %v", entry, err)
+		c.write(suitesFile, strings.Replace(threeSuites, edit.from, edit.to, 1))
+		if _, err := loadSuites(c.root); err == nil || !strings.Contains(err.Error(), edit.named) {
+			t.Errorf("%+v: %v", edit, err)
 		}
 	}
 }
@@ -232,9 +255,11 @@ func TestBackground_RunsBesideOtherSuitesAtTheLowestPriority(t *testing.T) {
 	}
 	t.Setenv("PIPE", pipe)
 	c := newCheckout(t, `
+groups:
+  - {name: one, tier: engine, covers: [a], suites: [alpha, beta]}
 suites:
-  - {name: alpha, covers: [a], background: true, run: 'nice | timeout 120 tee "$PIPE"'}
-  - {name: beta, covers: [b], run: 'timeout 120 cat "$PIPE" >> ran'}
+  - {name: alpha, background: true, run: 'nice | timeout 120 tee "$PIPE"'}
+  - {name: beta, run: 'timeout 120 cat "$PIPE" >> ran'}
 `)
 	c.passes(affected, "19")
 	c.passes(affected, "")

@@ -18,6 +18,10 @@ type state struct {
 	outdated string
 	// unchanged: no file at all has changed since its last pass.
 	unchanged bool
+	// newVersion: releaseFile has changed since its last pass, or that is unknown.
+	newVersion bool
+	// only limits the next run to these tests.
+	only []string
 }
 
 // unknownCost is the limit that every suite is meant to keep.
@@ -33,8 +37,6 @@ func (s state) cost() time.Duration {
 	return time.Duration(s.Seconds) * time.Second
 }
 
-// loadStates returns the suites, the stalest first: outdated ones before the others, and
-// then by their last run. A suite that has just failed therefore does not hold up the rest.
 func loadStates(root string) ([]state, error) {
 	suites, err := loadSuites(root)
 	if err != nil {
@@ -48,30 +50,42 @@ func loadStates(root string) ([]state, error) {
 	for _, s := range suites {
 		states = append(states, stateOf(root, s, results[s.Name]))
 	}
-	rank := map[bool]int{true: 0, false: 1}
-	slices.SortStableFunc(states, func(a, b state) int {
-		return cmp.Or(rank[a.outdated != ""]-rank[b.outdated != ""], a.lastRun().Compare(b.lastRun()))
-	})
 	return states, nil
+}
+
+// stalestFirst orders outdated suites before the others, and then by their last run. A suite that
+// has just failed therefore does not hold up the rest.
+func stalestFirst(a, b state) int {
+	rank := map[bool]int{true: 0, false: 1}
+	return cmp.Or(rank[a.outdated != ""]-rank[b.outdated != ""], a.lastRun().Compare(b.lastRun()))
+}
+
+// whyUnproven says why the suite has no valid pass on any commit, or returns "".
+func (s state) whyUnproven() string {
+	switch {
+	case !s.Failed.IsZero():
+		return "its last run failed"
+	case s.Passed.IsZero():
+		return "it has no recorded pass"
+	case s.Definition != s.fingerprint():
+		return "its tests have changed"
+	}
+	return ""
 }
 
 func stateOf(root string, s suite, r result) state {
 	st := state{suite: s, result: r}
-	switch {
-	case !r.Failed.IsZero():
-		st.outdated = "its last run failed"
-	case r.Passed.IsZero():
-		st.outdated = "it has no recorded pass"
-	case r.Definition != s.fingerprint():
-		st.outdated = "its tests have changed"
+	changed, err := changedSince(root, r.Commit)
+	st.newVersion = err != nil || slices.Contains(changed, releaseFile)
+	switch file := s.firstAffecting(root, changed); {
+	case st.whyUnproven() != "":
+		st.outdated = st.whyUnproven()
+	case err != nil:
+		st.outdated = "its commit is not in this clone"
+	case file != "":
+		st.outdated = file + " has changed"
 	default:
-		changed, err := changedSince(root, r.Commit)
-		st.unchanged = err == nil && len(changed) == 0
-		if err != nil {
-			st.outdated = "its commit is not in this clone"
-		} else if i := slices.IndexFunc(changed, func(file string) bool { return s.affectedBy(root, file) }); i >= 0 {
-			st.outdated = changed[i] + " has changed"
-		}
+		st.unchanged = len(changed) == 0
 	}
 	return st
 }
@@ -86,7 +100,7 @@ func changedSince(root, commit string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(strings.Split(tracked+untracked, "\x00"), func(file string) bool { return file == "" || file == resultsFile }), nil
+	return slices.DeleteFunc(strings.Split(tracked+untracked, "\x00"), func(file string) bool { return file == "" || file == releasedResults }), nil
 }
 
 func git(root string, args ...string) (string, error) {

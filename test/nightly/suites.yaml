@@ -1,28 +1,160 @@
 # The long test suites. `make suites` shows their state, and docs/development/testing.md
 # explains them. Keep each suite under 40 minutes on two cores.
 #
+# Each suite is in one group. `covers` lists the areas and paths that the group is meant to prove:
+# a directory, one with its subdirectories (/...), or a file pattern. A leading ! excludes a path.
+#
 # A suite has either `package` and `tests`, all of which must pass, or a shell command in `run`.
+# A command that passes "$@" to go test lets the runner repeat single tests.
 # `background` is for a command in virtual time, which runs beside the others at the lowest priority.
-# `covers` lists areas and paths. A directory includes its testdata, and with /... its subdirectories.
 
 areas:
-  engine:
+  decisions:
     - internal/phases/...
+    - internal/revert
     - internal/engine/drill
-    - internal/engine/execute
-    - internal/engine/observe
     - internal/engine/orchestrate
     - internal/engine/permit
     - internal/kafka/cluster
     - internal/kafka/facts
     - internal/kafka/zksync
-  remote: [internal/remote, internal/remote/noderead, internal/remote/sshlink, internal/remote/sshtest]
-  kubernetes: [internal/remote, internal/remote/kube, internal/remote/deliver, internal/engine/execute, internal/phases/handover, deploy/kubernetes, docs/examples]
-  quorum: [internal/quorum/..., internal/engine/recoveryrun, internal/kafka/kraftlog/...]
+    - "!internal/phases/handover"
+  # The simulator replaces these.
+  effects:
+    - internal/engine/execute
+    - internal/engine/observe
+    - "!internal/engine/execute/quorum*"
+    - "!internal/engine/execute/deliver.go"
+  software:
+    - internal/phases/upgrade
+    - internal/phases/gates/gate_oldclients.go
+    - internal/phases/gates/gate_release.go
+    - internal/phases/gates/gate_software.go
+    - internal/phases/planner/software.go
+    - internal/*/*/upgrade.go
+    - internal/engine/execute/install.go
+    - internal/engine/observe/oldclients.go
+
+groups:
+  - name: simulation
+    tier: engine
+    suites: [search, simulation, resilience]
+    covers: [decisions, internal/engine/fleet, internal/engine/status/..., internal/rehearse/simcluster, internal/engine/orchestrate/search*_test.go, test/resilience/*_test.go]
+
+  - name: faults
+    tier: engine
+    suites: [revert, faults, outages]
+    covers: [decisions, effects, "!software", internal/datadir/journal, internal/engine/status/detect*, internal/kafka/canary, internal/kafka/kraftlog, internal/server/notify, internal/zkread, deploy/prometheus]
+
+  - name: service
+    tier: engine
+    suites: [race, secrets, browser]
+    covers: [decisions, effects, "!software", internal/base/sanitize, internal/config/secrets, internal/engine/status/..., internal/history/..., internal/rehearse/demo, internal/server/..., web/...]
+
+  - name: operations
+    tier: area
+    suites: [migration, members, disks, adaptive, full-sync, churn, reload, standby, fleet, handover]
+    covers:
+      - cmd/migrator
+      - "!cmd/migrator/quorum*"
+      - docs/ci
+      - internal/config
+      - internal/datadir/...
+      - internal/engine/dryrun
+      - internal/engine/execute/start_guard.go
+      - internal/engine/execute/znode_states.go
+      - internal/engine/fleet
+      - internal/engine/orchestrate/reload.go
+      - internal/kafka/churn
+      - internal/kafka/kafkaadmin
+      - internal/kafka/zksync
+      - internal/phases/emptied.go
+      - internal/phases/gates/emptied.go
+      - internal/phases/gates/sync.go
+      - internal/phases/handover
+      - internal/phases/planner/adaptive.go
+      - internal/phases/restartorder
+      - internal/phases/soak*
+      - internal/rehearse
+      - internal/server/service
+      - internal/*/member.go
+      - internal/*/*/*member*
+      - internal/*/person.go
+      - internal/*/*/person.go
+
+  - name: preflight
+    tier: area
+    suites: [configs, remedies, components]
+    covers: [internal/preflight/..., internal/config/..., internal/configgen, internal/kafka/configdef, internal/kafka/kafkaread, internal/phases/gates/gate_preflight.go, internal/rehearse/lab/..., internal/zkread/...]
+
+  - name: quorum
+    tier: area
+    suites: [quorum, quorum-matrix]
+    covers: [internal/quorum/..., internal/engine/recoveryrun, internal/engine/execute/quorum*, internal/engine/execute/start_guard.go, internal/engine/observe/quorum.go, internal/kafka/kafkaadmin, internal/kafka/kraftlog/..., cmd/migrator/quorum*]
+
+  - name: logins
+    tier: area
+    suites: [security, logins, sasl]
+    covers: [internal/remote/connect/..., internal/remote/startcheck, internal/config/secrets, internal/configgen, internal/kafka/jaas, internal/phases/planner/interbroker.go, internal/zkread/zkconnect, internal/zkread/zkwire, internal/*/*/*logins.go, internal/*/*/*scram.go]
+
+  - name: upgrades
+    tier: area
+    suites: [upgrades, releases, old-clusters]
+    covers: [software, internal/engine/execute/startcheck.go, internal/kafka/configdef, internal/kafka/release, internal/phases/gates/gate_identity.go, internal/phases/planner/conflict.go, internal/remote/startcheck, internal/*/*/*topicids.go, docs/zookeeper-upgrade.md]
+
+  - name: hosts
+    tier: area
+    suites: [hosts, access]
+    covers: [internal/remote, "!internal/remote/pod.go", internal/remote/noderead, internal/remote/ssh*, internal/engine/execute/command*, internal/engine/execute/node.go, internal/engine/*/reboot*, internal/preflight/draft, internal/preflight/survey]
+
+  - name: containers
+    tier: area
+    suites: [containers, compose, container-remedies, kubernetes, kubernetes-variables]
+    covers:
+      - cmd/migrator/deliver.go
+      - cmd/migrator/export_helm.go
+      - cmd/migrator/pod.go
+      - deploy/kubernetes
+      - docs/examples/...
+      - internal/engine/execute/start_guard.go
+      - internal/phases/handover
+      - internal/preflight/*/container*
+      - internal/preflight/draft/pods.go
+      - internal/remote/deliver
+      - internal/remote/kube
+      - internal/remote/pod.go
+      - internal/remote/trial
+      - internal/remote/wrapper.go
+      - internal/*/*/deliver*.go
+
+  - name: packages
+    tier: release
+    suites: [packages, package-upgrade, platforms, install, examples]
+    covers: [deploy/package, Containerfile, Makefile, .github/workflows, docs/ci, internal/base/buildinfo, internal/server/serving, test/ci, test/testcmd]
+
+  - name: size
+    tier: release
+    suites: [large-metadata, load-budget, wide]
+    covers: [internal/engine/observe, internal/kafka/kafkaread, internal/phases/planner/estimate.go, internal/zkread, test/wide/*_test.go, test/simnodes, test/simwire]
+
+  - name: fuzz
+    tier: release
+    suites: [fuzz]
+    covers:
+      - internal/base/sanitize
+      - internal/config
+      - internal/configgen
+      - internal/kafka/canary
+      - internal/kafka/kraftlog
+      - internal/preflight/findings
+      - internal/remote/noderead
+      - internal/zkread/zkconnect
+      - internal/zkread/zkwire
+      - internal/zkread/znodebackup
+      - test/nightly/fuzz.sh
 
 suites:
   - name: hosts
-    covers: [remote, internal/engine/execute, internal/preflight/draft, internal/preflight/survey]
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
@@ -31,7 +163,6 @@ suites:
       - TestInit_DiscoversHostConfig
 
   - name: containers
-    covers: [remote, quorum, docs/examples]
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
@@ -40,7 +171,6 @@ suites:
       - TestHosts_RecoverLostQuorum
 
   - name: compose
-    covers: [internal/remote/deliver, internal/configgen, internal/engine/execute, docs/examples/compose]
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
@@ -48,7 +178,6 @@ suites:
       - TestCompose_BitnamiWithAliasesAndSASL
 
   - name: kubernetes
-    covers: [kubernetes]
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
@@ -56,14 +185,12 @@ suites:
       - TestKubernetes_FileChartWithEvictions
 
   - name: kubernetes-variables
-    covers: [kubernetes]
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
       - TestKubernetes_VariablesChartWithEvictions
 
   - name: packages
-    covers: [deploy/package, Containerfile, internal/base/buildinfo, internal/server/serving]
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
@@ -74,14 +201,12 @@ suites:
       - TestImage_Serves
 
   - name: package-upgrade
-    covers: [engine, deploy/package, internal/base/buildinfo, internal/datadir/journal, internal/server/service, cmd/migrator/unfilled.yaml, test/testcmd]
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
       - TestDeb_UpgradesAServiceInTheMiddleOfASoak
 
   - name: platforms
-    covers: [deploy/package, Makefile, cmd/migrator, internal/remote, internal/datadir/..., internal/rehearse/lab, test/testcmd]
     prepare: sh test/nightly/tools.sh qemu-aarch64:qemu-user
     package: test/lab
     tests:
@@ -89,7 +214,6 @@ suites:
       - TestPlatform_MacOSBinariesBuild
 
   - name: upgrades
-    covers: [internal/phases/upgrade, internal/phases/planner, internal/kafka/release, internal/kafka/configdef, internal/kafka/kafkaadmin, internal/engine/execute, test/testcmd]
     package: test/lab
     tests:
       - TestUpgrade_ExpressToKafka4
@@ -102,7 +226,6 @@ suites:
       - TestFirstRelease_RollingRestartsResume
 
   - name: releases
-    covers: [internal/phases/upgrade, internal/kafka/release, internal/kafka/configdef, internal/remote/startcheck]
     package: test/lab
     tests:
       - TestOldRelease_24OnJava8ReachesTheNewest
@@ -113,7 +236,6 @@ suites:
       - TestUpgradeHolds_EachHasAWayOn
 
   - name: old-clusters
-    covers: [engine, internal/configgen, internal/kafka/configdef, internal/preflight/findings, docs/zookeeper-upgrade.md, test/testcmd]
     package: test/lab
     tests:
       - TestOldCluster_TheTableOfChangesMatchesTheJARs
@@ -123,7 +245,6 @@ suites:
       - TestZooKeeperUpgrade_From34AsTheManualDescribes
 
   - name: remedies
-    covers: [internal/preflight/findings]
     package: test/lab
     tests:
       - TestRemedies_ForPartitionStatesDoNoHarm
@@ -136,14 +257,12 @@ suites:
       - TestRemedies_ForAQuorumThatCannotMigrateDoNoHarm
 
   - name: container-remedies
-    covers: [internal/preflight/findings, internal/remote/deliver]
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
       - TestRemedies_ForDataInAContainerDoNoHarm
 
   - name: quorum
-    covers: [quorum, internal/kafka/kafkaread, internal/kafka/kafkaadmin]
     package: test/lab
     tests:
       - TestQuorum_RecoversFromABrokerDespiteKills
@@ -169,13 +288,11 @@ suites:
       - TestQuorumPage_FollowsAClusterWithoutZooKeeper
 
   - name: quorum-matrix
-    covers: [quorum]
     package: test/lab
     tests:
       - TestQuorum_Matrix
 
   - name: revert
-    covers: [engine, internal/revert, internal/zkread, internal/kafka/kraftlog]
     package: test/lab
     tests:
       - TestRevertFromLoadAndFromDualWrite
@@ -197,7 +314,6 @@ suites:
       - TestRevert_ABrokerRejoinsAlthoughStateVersionsAreAhead
 
   - name: faults
-    covers: [engine, internal/revert, internal/kafka/canary, internal/kafka/churn]
     package: test/lab
     tests:
       - TestEarlyRevert_KeepsTopicsCreatedAfterALateMetadataMigration
@@ -207,14 +323,12 @@ suites:
       - TestSeededFaults_MigrationAndRevertLoseNothing
 
   - name: security
-    covers: [internal/remote/connect/..., internal/zkread/zkconnect, internal/zkread/zkwire, internal/configgen, internal/config/secrets]
     package: test/lab
     tests:
       - TestSecuredClustersThereAndBack
       - TestTLSBetweenAllWithDeniedClients
 
   - name: logins
-    covers: [internal/remote/connect/..., internal/config/..., internal/configgen, internal/kafka/jaas, internal/remote/startcheck]
     package: test/lab
     tests:
       - TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad
@@ -222,21 +336,18 @@ suites:
       - TestCustomAuthorizer_ChangesItsClassWithTheMode
 
   - name: sasl
-    covers: [internal/remote/connect/..., internal/zkread/zkconnect, internal/config/secrets, internal/remote/startcheck]
     package: test/lab
     tests:
       - TestKerberos_ForwardRevertAndFinalizeThroughAKDCOutage
       - TestOAuth_ForwardRevertAndFinalize
 
   - name: handover
-    covers: [internal/phases/handover, internal/engine/dryrun, internal/remote/deliver, docs/examples]
     prepare: sh test/nightly/tools.sh ansible-playbook:ansible-core hiera:hiera
     package: test/lab
     tests:
       - TestHandOver_TheLastThawWaitsForCurrentTemplates
 
   - name: access
-    covers: [remote, internal/preflight/survey]
     package: test/lab
     tests:
       - TestARightLostUntilTheStepBlocks
@@ -248,7 +359,6 @@ suites:
       - TestLogsByCommand
 
   - name: outages
-    covers: [engine, internal/revert, internal/engine/status/..., internal/datadir/..., internal/server/..., deploy/prometheus, test/testcmd]
     package: test/lab
     tests:
       - TestOnCall_OutagesAreReportedAndResolved
@@ -260,45 +370,38 @@ suites:
       - TestStandby_RestartsTheStoppedBrokerAndKeepsTheSoak
 
   - name: members
-    covers: [engine, internal/revert, internal/configgen, internal/kafka/kafkaadmin, internal/server/service]
     package: test/lab
     tests:
       - TestMembers_AddReplaceAndRemoveInEveryPhase
 
   - name: disks
-    covers: [engine, internal/revert, internal/remote/noderead]
     package: test/lab
     tests:
       - TestDisks_ARevertWaitsForTheDataOfTheLastInSyncReplica
       - TestDisks_SlowLogLoadingOutlastsTheStepTimeout
 
   - name: large-metadata
-    covers: [engine, internal/revert, internal/zkread]
     package: test/lab
     tests:
       - TestLargeMetadata_MigratesDrillsComparesAndReverts
 
   - name: load-budget
-    covers: [internal/engine/observe, internal/engine/orchestrate, internal/kafka/canary, internal/kafka/kafkaread, internal/zkread]
     package: test/lab
     tests:
       - TestLoadBudget_HoldsDuringARestartAt200000Partitions
 
   - name: adaptive
-    covers: [engine, internal/revert, internal/kafka/canary, internal/kafka/kafkaadmin]
     package: test/lab
     tests:
       - TestAdaptive_TwelveBrokersAgainstOneAtATime
 
   - name: full-sync
-    covers: [engine, internal/engine/status, internal/kafka/kraftlog]
     package: test/lab
     tests:
       - TestFullSync_MeetsAServiceRestartAndANewTopic
       - TestMissingState_AfterAControllerCrashNoLongerFailsEveryFullSync
 
   - name: reload
-    covers: [internal/config/..., internal/remote/connect/..., internal/server/service, internal/zkread/zkconnect]
     package: test/lab
     tests:
       - TestReload_OtherZooKeeperServers
@@ -307,13 +410,11 @@ suites:
       - TestReload_RotatedPassword
 
   - name: standby
-    covers: [internal/datadir/..., internal/server/service, internal/server/notify, internal/engine/orchestrate, internal/remote/noderead]
     package: test/lab
     tests:
       - TestStandby_ReplacesAServiceThatCannotAct
 
   - name: configs
-    covers: [internal/config/..., internal/configgen, internal/preflight/..., internal/zkread/...]
     package: test/lab
     tests:
       - TestOriginalFilesInEveryMode
@@ -327,7 +428,6 @@ suites:
       - TestTheSimulatorGivesTheVerdictsOfARealCluster
 
   - name: migration
-    covers: [engine, cmd/migrator, internal/rehearse, internal/rehearse/lab, internal/history/..., internal/kafka/canary, internal/kafka/kafkaread, docs/ci]
     package: test/lab
     tests:
       - TestForwardByRacks
@@ -340,7 +440,6 @@ suites:
       - TestTheJobsScriptRehearsesTheWholeProcedure
 
   - name: churn
-    covers: [internal/kafka/churn, internal/kafka/kraftlog, internal/phases/gates, internal/engine/observe, internal/zkread]
     package: test/lab
     tests:
       - TestCatchUp_ABrokerThatIsGainingIsNotTimedOut
@@ -351,15 +450,6 @@ suites:
       - TestTokens_AreComparedAndDeniedProbesDoNotBlock
 
   - name: components
-    covers:
-      - internal/engine/observe
-      - internal/kafka/canary
-      - internal/kafka/configdef
-      - internal/kafka/kafkaread
-      - internal/kafka/kraftlog
-      - internal/preflight/...
-      - internal/rehearse/lab
-      - internal/zkread/...
     package: test/lab
     tests:
       - TestBadDays
@@ -375,13 +465,11 @@ suites:
       - TestConfigTables_MatchKafka
 
   - name: secrets
-    covers: [cmd/..., internal/..., web/...]
     package: test/lab
     tests:
       - TestNoneOfTwentySecretsIsEverShown
 
   - name: browser
-    covers: [web/..., internal/engine/status/..., internal/server/..., internal/rehearse/demo]
     package: test/browser
     tests:
       - TestDashboard_MigratesRevertsAndFinalizes
@@ -391,13 +479,11 @@ suites:
       - TestDemo_EachSuggestionOfTheTourWorks
 
   - name: fleet
-    covers: [internal/engine/orchestrate, internal/engine/status/..., internal/preflight, internal/preflight/readiness, internal/server/httpapi]
     package: test/lab
     tests:
       - TestFleet_ReportsAStoppedBrokerOnceAndPausesARoll
 
   - name: install
-    covers: [deploy/package, Makefile, internal/base/buildinfo, test/testcmd]
     package: test/install
     tests:
       - TestPackages
@@ -405,45 +491,27 @@ suites:
       - TestInstall_IsSelfContained
 
   - name: simulation
-    covers: [engine, internal/engine/fleet, internal/engine/status/..., internal/revert, internal/rehearse/simcluster]
     background: true
-    run: GOGC=400 SIM_SWEEP=1 SIM_N=3000 "$GO" test -vet=off -count=1 -timeout 6h -skip TestSearch ./internal/engine/orchestrate
+    run: GOGC=400 SIM_SWEEP=1 SIM_N=3000 "$GO" test -vet=off -count=1 -timeout 6h -skip TestSearch "$@" ./internal/engine/orchestrate
 
   - name: search
-    covers: [engine, internal/engine/status/..., internal/revert, internal/rehearse/simcluster]
     background: true
-    run: GOGC=400 "$GO" test -vet=off -count=1 -timeout 6h -run TestSearch ./internal/engine/orchestrate
+    run: GOGC=400 "$GO" test -vet=off -count=1 -timeout 6h -run TestSearch "$@" ./internal/engine/orchestrate
 
   - name: resilience
-    covers: [engine, internal/engine/status/..., web, test/resilience]
     background: true
-    run: '"$GO" test -vet=off -count=1 -timeout 6h -run FactsUnknown ./test/resilience'
+    run: '"$GO" test -vet=off -count=1 -timeout 6h -run FactsUnknown "$@" ./test/resilience'
 
   - name: wide
-    covers: [engine, internal/revert, internal/rehearse/simcluster, test/wide, test/simnodes, test/simwire]
-    run: '"$GO" test -vet=off -count=1 -timeout 80m ./test/wide'
+    run: '"$GO" test -vet=off -count=1 -timeout 80m "$@" ./test/wide'
 
   - name: race
-    covers: [cmd/..., internal/..., web/..., test/...]
     prepare: sh test/nightly/tools.sh "gcc:gcc libc6-dev"
-    run: GOGC=400 MIGRATOR_NIGHTLY= CGO_ENABLED=1 "$GO" test -vet=off -count=1 -short -race -timeout 80m $("$GO" list ./... | grep -v /test/lab)
+    run: GOGC=400 MIGRATOR_NIGHTLY= CGO_ENABLED=1 "$GO" test -vet=off -count=1 -short -race -timeout 80m "$@" $("$GO" list ./... | grep -v /test/lab)
 
   - name: fuzz
-    covers:
-      - internal/base/sanitize
-      - internal/config
-      - internal/configgen
-      - internal/kafka/canary
-      - internal/kafka/kraftlog
-      - internal/preflight/findings
-      - internal/remote/noderead
-      - internal/zkread/zkconnect
-      - internal/zkread/zkwire
-      - internal/zkread/znodebackup
-      - test/nightly/fuzz.sh
     run: sh test/nightly/fuzz.sh
 
   - name: examples
-    covers: [.github/workflows, docs/ci, test/ci]
     prepare: sh test/nightly/tools.sh pip3:python3-pip
     run: sh test/ci/lint.sh

@@ -69,21 +69,35 @@ func TestSuites_ListEveryNightlyTest(t *testing.T) {
 	}
 }
 
-func TestSuites_CoverEveryPackage(t *testing.T) {
+func TestSuites_CoverEverySourceFile(t *testing.T) {
 	suites := ourSuites(t)
-	uncovered := map[string]bool{}
 	for _, file := range goFiles(t) {
-		pkg := filepath.Dir(file)
-		// race names the whole product, so it counts only where the short tests are all there is.
-		shortOnly := strings.HasPrefix(pkg, "test/") || strings.HasPrefix(pkg, "internal/base/") || slices.Contains([]string{"web", "internal/rehearse/demo"}, pkg)
-		if !slices.ContainsFunc(suites, func(s suite) bool {
-			return (s.Name != "race" || shortOnly) && s.affectedBy(repository, pkg+"/new.go")
-		}) {
-			uncovered[pkg] = true
+		shortOnly := strings.HasPrefix(file, "test/") || strings.HasPrefix(file, "internal/base/") || strings.HasSuffix(file, "_test.go")
+		if !shortOnly && !slices.ContainsFunc(suites, func(s suite) bool { return s.group.Tier != releaseTier && s.group.covers(file) }) {
+			t.Errorf("no group in %s covers %s before a release", suitesFile, file)
 		}
 	}
-	for pkg := range uncovered {
-		t.Errorf("no suite in %s covers %s", suitesFile, pkg)
+}
+
+func TestGroups_MatchTheAreaOfAFile(t *testing.T) {
+	suites := ourSuites(t)
+	for file, want := range map[string]string{
+		"internal/engine/execute/quorum_logdir.go": "quorum",
+		"internal/remote/trial/trial.go":           "containers",
+		"internal/phases/gates/gate_software.go":   "simulation upgrades",
+		"internal/phases/decide.go":                "simulation faults service",
+		"internal/phases/decide_test.go":           "",
+		"go.mod":                                   "",
+	} {
+		var groups []string
+		for _, s := range suites {
+			if s.affectedBy(repository, file) {
+				groups = append(groups, s.group.Name)
+			}
+		}
+		if got := strings.Join(slices.Compact(groups), " "); got != want {
+			t.Errorf("%s affects %q, want %q", file, got, want)
+		}
 	}
 }
 
@@ -95,7 +109,7 @@ func TestSuites_FuzzCoversEveryTarget(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if strings.Contains(string(text), "\nfunc Fuzz") && !fuzz.affectedBy(repository, file) {
+		if strings.Contains(string(text), "\nfunc Fuzz") && !fuzz.group.covers(filepath.Dir(file)+"/new.go") {
 			t.Errorf("the suite fuzz does not cover %s", file)
 		}
 	}
@@ -106,17 +120,17 @@ func TestSuites_AreInTheManualAndHaveValidResults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	results, err := loadResults(repository)
+	results, err := readResults(repository, releasedResults)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, s := range ourSuites(t) {
-		if !strings.Contains(string(page), "\n| `"+s.Name+"` |") {
+		if !strings.Contains(string(page), "\n| `"+s.group.Name+"` | `"+s.Name+"` |") {
 			t.Errorf("testing.md has no row for the suite %s", s.Name)
 		}
 		delete(results, s.Name)
 	}
 	for name := range results {
-		t.Errorf("%s has a result of the unknown suite %s", resultsFile, name)
+		t.Errorf("%s has a result of the unknown suite %s", releasedResults, name)
 	}
 }
