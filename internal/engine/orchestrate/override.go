@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
 )
@@ -93,15 +95,28 @@ func (c *commander) withdrawOverride(r request) error {
 // needs a new decision even after a restart of the service.
 func (x *runner) expireOverrides() {
 	s := x.rec.state
-	if !x.eval.lock.Owned(s, x.eval.Judgement) {
+	if len(s.Accepted) == 0 || !x.eval.lock.Owned(s, x.eval.Judgement) {
 		return
 	}
 	step, _ := s.OpenStep()
+	frozen := x.eval.hasFrozenLeader()
 	for _, a := range s.Accepted {
-		restarted := func(id int32) bool { return s.Restarts[id].After(a.At) || slices.Contains(step.Batch, id) }
+		// After its step, a broker that is out of an ISR is a new fault, unless a leader cannot take it back.
+		restarted := func(id int32) bool {
+			return slices.Contains(step.Batch, id) || frozen && s.Restarts[id].After(a.At)
+		}
 		if ended := a.Outdated(x.eval.Snapshot, x.eval.Judgement, x.rec.inv, restarted); len(ended) > 0 {
 			x.rec.append(record.KindOverrideEnded, service, record.Body{OverrideEnded: &record.OverrideEnded{Gate: a.Gate, Seq: a.Seq, Subjects: ended}})
 		}
 	}
 	x.eval.judge()
+}
+
+// hasFrozenLeader reports whether a broker cannot change its ISRs, or could not when its step began.
+func (e *evaluator) hasFrozenLeader() bool {
+	run := e.rec.state.Run
+	return run != nil && slices.ContainsFunc(e.rec.inv.Brokers, func(n cluster.Node) bool {
+		lines, _ := e.Snapshot.Lines[n.ID].Get()
+		return lines.FreezesISR() || facts.Lines{DeadChannels: run.Baseline.DeadChannels[n.ID]}.FreezesISR()
+	})
 }

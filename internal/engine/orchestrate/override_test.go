@@ -56,6 +56,18 @@ func TestOverride_CoversOnlyItsSituation(t *testing.T) {
 			overrideCrash(f)
 			f.stopsNothing(func() { f.c.Lag(2, true); time.Sleep(5 * time.Second); f.give(orchestrate.Resume) })
 		},
+		"ends when a restarted replica fails": func(f *fork) {
+			f.holdRoll(func() { f.lose(4) })
+			f.override(gates.ISRWithout)
+			f.give(orchestrate.Resume)
+			s := f.expect("the next batch", func(s status.Status) bool { return len(s.BrokersIn(cluster.KRaft)) > 0 && s.Step == nil })
+			f.give(orchestrate.Pause)
+			if len(f.expect("the pause", hasRunStatus(status.Paused)).Overrides) == 0 {
+				f.t.Fatal("the planned restart ended the override")
+			}
+			f.c.Lag(s.BrokersIn(cluster.KRaft)[0], true)
+			f.expect("the end of the override", func(s status.Status) bool { return len(s.Overrides) == 0 })
+		},
 		"ends with its plan": func(f *fork) {
 			f.holdRoll(func() { f.lose(4) })
 			f.override(gates.ISRWithout)

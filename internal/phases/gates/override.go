@@ -40,7 +40,7 @@ func OutOfSyncBrokers(v Verdict, s facts.Snapshot) []int32 {
 }
 
 // Outdated returns the subjects whose fault is known to have ended, or to have become another one.
-// restarted reports the brokers that the plan itself has taken out of the ISR since the override.
+// restarted reports the brokers that the plan itself keeps out of the ISR.
 func (a Acceptance) Outdated(s facts.Snapshot, j Judgement, inv cluster.Inventory, restarted func(int32) bool) []string {
 	var faulty []string
 	var known bool
