@@ -1,0 +1,204 @@
+package record
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+func (s *State) open(o Opened, e Event) error {
+	if s.Run.Open != "" {
+		return fmt.Errorf("step %s is already open", s.Run.Open)
+	}
+	if err := s.Run.join(o); err != nil {
+		return err
+	}
+	s.Run.Open, s.Run.OpenedAt, s.Run.OpenedWhy, s.Run.Baseline = o.Step, e.Time, o.Why, o.Baseline
+	s.Run.OpenedAtOf[o.Step] = e.Time
+	s.Run.Cursors = merged(s.Run.Cursors, o.Baseline.Cursors)
+	s.Run.Actions, s.Run.Unanswered = map[string]ActionState{}, map[string]time.Time{}
+	s.Run.ResumedAt, s.Run.Spared = time.Time{}, 0
+	return nil
+}
+
+func (s *State) intend(i Intent, e Event) error {
+	if s.Run.Open != i.Step {
+		return fmt.Errorf("step %q is not the open step (%q)", i.Step, s.Run.Open)
+	}
+	step, _ := s.OpenStep()
+	at := slices.IndexFunc(step.Actions, func(a plan.Action) bool { return a.ID == i.Action })
+	if at < 0 {
+		return fmt.Errorf("step %s has no action %q", i.Step, i.Action)
+	}
+	act := step.Actions[at]
+	s.skipWait(step, act, e.Time)
+	delete(s.Run.Unanswered, act.ID)
+	if act.Kind == plan.BeforeNode && act.Node != nil {
+		s.Hooked[*act.Node] = true
+	}
+	if act.Kind == plan.Install && act.Node != nil {
+		s.Software[*act.Node] = ""
+	}
+	if act.Kind == plan.Start && act.Node != nil && len(s.Run.Baseline.Identity[*act.Node].Values) > 0 {
+		s.Unverified = merged(s.Unverified, map[int32]gates.Identity{*act.Node: s.Run.Baseline.Identity[*act.Node]})
+	}
+	a := s.Run.Actions[i.Action]
+	if a.Begun.IsZero() {
+		a.Begun = e.Time
+	}
+	a.Tries, a.Running, a.Failed, a.Spared, a.Restore = i.Try, true, false, false, i.Restore
+	a.Ran = act.Manual && i.Again != nil
+	s.Run.Actions[i.Action] = a
+	if i.Again != nil {
+		s.Run.Baseline = renewed(s.Run.Baseline, *i.Again)
+		s.Run.Cursors = merged(s.Run.Cursors, i.Again.Cursors)
+	}
+	return nil
+}
+
+func (s *State) end(o Outcome, e Event) error {
+	step, ok := s.OpenStep()
+	if !ok || step.ID != o.Step {
+		return fmt.Errorf("step %q is not the open step (%q)", o.Step, s.Run.Open)
+	}
+	if !hasAction(step, o.Action) {
+		return fmt.Errorf("step %s has no action %q", o.Step, o.Action)
+	}
+	a := s.Run.Actions[o.Action]
+	a.Running, a.OK, a.Failed, a.Ended, a.Detail = false, o.OK, !o.OK, e.Time, o.Detail
+	a.Spared, a.Disconnected = o.NotBegun, o.Disconnected
+	if a.Failures++; o.OK {
+		a.Failures = 0
+	}
+	if slices.ContainsFunc(step.Actions, func(act plan.Action) bool { return act.ID == o.Action && act.Kind.BestEffort() }) {
+		a.OK, a.Failed, a.Spared = true, false, false // Failures keeps the result
+	}
+	if o.MayArrive {
+		s.Run.Unanswered[o.Action] = e.Time
+	}
+	if o.Unclean && !a.Unclean {
+		s.Run.UncleanStops++
+	}
+	a.Unclean, a.Died = a.Unclean || o.Unclean, a.Died && !o.OK
+	s.Run.Actions[o.Action] = a
+	if !isAfterNode(step, o.Action) {
+		s.Run.LastEffect = e.Time // that hook follows the gates of its step, which need not be judged anew for it
+	}
+	for _, act := range step.Actions {
+		if act.ID == o.Action && o.OK {
+			s.effect(step, act, e.Time)
+			if act.Kind == plan.SaveImage || act.Kind == plan.SaveFinalImage && o.Blob != "" {
+				s.Image = o.Blob
+			}
+			if act.Kind == plan.SaveLogLevels || act.Kind == plan.RestoreLogLevels {
+				s.LogLevels = o.Blob
+			}
+		}
+	}
+	return nil
+}
+
+func hasAction(step plan.Step, id string) bool {
+	return slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return a.ID == id })
+}
+
+func isAfterNode(step plan.Step, id string) bool {
+	return slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return a.ID == id && a.Kind == plan.AfterNode })
+}
+
+// effect records what a successful action changed in the world.
+func (s *State) effect(step plan.Step, a plan.Action, at time.Time) {
+	switch {
+	case a.Kind == plan.Write && a.Node != nil:
+		s.wrote(step, a)
+	case a.Kind == plan.Install && a.Node != nil:
+		s.Software[*a.Node] = a.Version
+	case a.Kind == plan.Start && a.Node != nil:
+		s.Restarts[*a.Node] = at
+		delete(s.Down, *a.Node)
+		if step.Kind == plan.Provision {
+			s.Znodes = gates.ZnodeHistory{}
+		}
+	case a.Kind == plan.RevertZnodes:
+		s.Znodes = gates.ZnodeHistory{Released: true}
+	case a.Kind == plan.Stop && a.Node != nil && step.Kind == plan.StopControllers:
+		s.Down[*a.Node] = true
+		s.begin(step, at)
+	case a.Kind == plan.AfterNode && a.Node != nil:
+		delete(s.Hooked, *a.Node)
+	case a.Kind == plan.MetadataWrite:
+		s.finish(at, true)
+	case a.Kind == plan.CreateTopic:
+		s.CanaryTopic = true
+	case a.Kind == plan.DeleteTopic:
+		s.CanaryTopic = false
+	}
+}
+
+// wrote remembers a file's content, and what the way back will need of it.
+func (s *State) wrote(step plan.Step, a plan.Action) {
+	id := *a.Node
+	s.Files[id] = a.After
+	delete(s.Returned, id)
+	s.Wrote[id], s.Run.Rewritten = true, true
+	if s.Member() != nil { // its approval has named the earlier files
+		return
+	}
+	if s.Run.Plan.Of == catalog.Software && a.After != a.Before {
+		s.Unpinned[a.After] = a.Before
+	}
+	if step.Mode == cluster.ZKMigrating && !s.Run.Plan.Revert {
+		if _, ok := s.Originals[id]; !ok {
+			s.Originals[id] = a.Before
+		}
+		s.Migrating[id] = a.After
+	}
+	if step.Mode == cluster.KRaft && !s.Run.Plan.Revert {
+		if _, ok := s.Migrating[id]; !ok {
+			s.Migrating[id] = a.Before
+		}
+	}
+	if step.Mode == cluster.ZK {
+		if s.Migrating[id] != "" {
+			s.Reverted = merged(s.Reverted, map[int32]plan.Member{id: {Node: id, Original: a.After, Migrating: s.Migrating[id]}})
+		}
+		delete(s.Originals, id)
+		delete(s.Migrating, id)
+		delete(s.Wrote, id)
+	}
+}
+
+func (s *State) stepDone(d StepDone, e Event) error {
+	step, ok := s.OpenStep()
+	if !ok || step.ID != d.Step {
+		return fmt.Errorf("step %q is not the open step (%q)", d.Step, s.Run.Open)
+	}
+	s.Run.Done[d.Step] = e.Time
+	if len(s.Unverified) > 0 && step.Restarts() {
+		s.Unverified = maps.Clone(s.Unverified)
+		maps.DeleteFunc(s.Unverified, func(id int32, _ gates.Identity) bool { return slices.Contains(step.Batch, id) })
+	}
+	if d.Load != nil {
+		s.Run.Loads = append(s.Run.Loads, *d.Load)
+	}
+	s.Turns = plan.Join(s.Turns, s.Run.Plan.TurnOf(step)) // not at its approval: what a voided plan never did is no part of this migration
+	if step.Kind == plan.Compare {
+		s.Run.Compared = cmp.Or(d.Compared, new(AnyOffset))
+	}
+	if step.Kind == plan.Membership && len(step.Batch) > 0 {
+		s.exclude(step.Batch[0], Removed)
+	}
+	if step.Kind == plan.Follow {
+		s.finish(e.Time, false)
+	}
+	s.Took[step.Kind] = append(slices.Clip(s.Took[step.Kind]), e.Time.Sub(s.Run.OpenedAt))
+	s.Run.Open, s.Run.Actions, s.Run.Baseline = "", map[string]ActionState{}, gates.Baseline{}
+	return nil
+}
