@@ -2,7 +2,6 @@ package orchestrate
 
 import (
 	"encoding/json"
-	"fmt"
 
 	"migrator/internal/datadir/journal"
 	"migrator/internal/phases"
@@ -58,14 +57,7 @@ func replay(s record.State, e journal.Entry) (record.State, error) {
 }
 
 func decode(e journal.Entry) (record.Event, error) {
-	ev := record.Event{Seq: e.Seq, Time: e.Time, Attempt: e.Attempt, Actor: e.Actor, Kind: record.Kind(e.Kind)}
-	if len(e.Body) == 0 {
-		return ev, nil
-	}
-	if err := json.Unmarshal(e.Body, &ev.Body); err != nil {
-		return ev, fmt.Errorf("journal entry %d (%s): %w", e.Seq, e.Kind, err)
-	}
-	return ev, nil
+	return record.Event{Seq: e.Seq, Time: e.Time, Attempt: e.Attempt, Actor: e.Actor, Kind: record.Kind(e.Kind)}.WithBody(e.Body)
 }
 
 // checkpoint stores the state periodically. A failure loses nothing, because the next startup

@@ -2,6 +2,7 @@ package record
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -74,6 +75,17 @@ type Event struct {
 	Actor   string
 	Kind    Kind
 	Body    Body
+}
+
+// WithBody returns the event with its stored body decoded. An entry may have no body.
+func (e Event) WithBody(stored []byte) (Event, error) {
+	if len(stored) == 0 {
+		return e, nil
+	}
+	if err := json.Unmarshal(stored, &e.Body); err != nil {
+		return e, fmt.Errorf("journal entry %d (%s): %w", e.Seq, e.Kind, err)
+	}
+	return e, nil
 }
 
 // Body is the entry's content; beside From exactly the field of its kind is set.
