@@ -41,11 +41,16 @@ func (e *AlteredError) Error() string {
 // Read reads a pack from its folder. One that lacks a listed file or
 // differs by a byte is an *AlteredError that names the file.
 func Read(dir string) (Pack, error) {
-	var p Pack
 	listed, err := compare(dir)
 	if err != nil {
-		return p, err
+		return Pack{}, err
 	}
+	return readVerified(dir, listed)
+}
+
+// readVerified reads a pack whose listed files have passed compare.
+func readVerified(dir string, listed map[string]bool) (Pack, error) {
+	var p Pack
 	if !listed[packFile] {
 		return p, &AlteredError{dir, sumsFile + " does not list " + packFile}
 	}

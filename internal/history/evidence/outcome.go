@@ -31,11 +31,11 @@ type Check struct {
 
 // Conclude adds a rehearsal's verdict to the pack in dir.
 func Conclude(dir string, outcome Outcome, render Renderer) error {
-	p, err := Read(dir)
+	listed, err := compare(dir)
 	if err != nil {
 		return err
 	}
-	listed, err := compare(dir)
+	p, err := readVerified(dir, listed)
 	if err != nil {
 		return err
 	}
