@@ -40,11 +40,12 @@ func (r *stateRepair) start(ctx context.Context) {
 	if x.draining || s.Adopt || s.Section() == plan.HandoverSection || !x.eval.lock.Owned(s, x.eval.Judgement) {
 		return
 	}
+	if zk, _ := snap.ZKTopics.Get(); hasAllStates(zk) { // later polls of this scan cannot find a missing state either
+		r.scan = snap.ZKTopics.Begun()
+		return
+	}
 	missing := gates.MissingStates(snap, x.eval.Judgement.Sync)
 	if len(missing) == 0 {
-		if zk, _ := snap.ZKTopics.Get(); hasAllStates(zk) { // later polls of this scan cannot find any either
-			r.scan = snap.ZKTopics.Begun()
-		}
 		return
 	}
 	if repair := (record.Repair{Partitions: gates.ListStates(missing)}); repair != r.recorded || now.Sub(r.recordedAt) > repairRecordEvery {

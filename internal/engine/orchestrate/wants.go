@@ -199,18 +199,17 @@ func (e *evaluator) awaitsScan() bool {
 	return slices.Contains(before, gates.TopicIDsStored) || slices.Contains(before, gates.Parity)
 }
 
-// needsTopics reports whether a full scan of ZooKeeper is needed, which is the case only for parity
-// checks.
+// needsTopics reports whether a full scan of ZooKeeper is needed for parity checks, whichever step
+// is open. In load and in a revert, only the steps that need the scan request it.
 func (e *evaluator) needsTopics() bool {
 	p := e.rec.state.Phase
 	if e.rec.state.Run != nil && e.rec.state.Run.Plan.Revert {
-		return false // the open step requests the scan if it needs one
+		return false
 	}
 	if e.rec.state.Run != nil {
 		switch e.rec.state.Run.Plan.Phase {
 		case cluster.Load:
-			step, ok := e.rec.state.OpenStep()
-			return ok && slices.Contains(step.Done, gates.Parity)
+			return false
 		case cluster.DualWrite:
 			return true
 		default:
