@@ -17,12 +17,13 @@ func (b *backBuilder) roll(of catalog.Step) error {
 	if err := b.Roll(of, b.saved); err != nil {
 		return err
 	}
+	if b.restartsTwice(of) { // the earlier restart converts the directories and brings every broker back
+		return nil
+	}
 	var cutOff, others []plan.Step
 	for _, step := range b.Steps[first:] {
-		if !b.restartsTwice(of) {
-			step = b.withMetaConversions(step)
-		}
-		if slices.ContainsFunc(step.Batch, b.cutOff) && !b.restartsTwice(of) {
+		step = b.withMetaConversions(step)
+		if slices.ContainsFunc(step.Batch, b.cutOff) {
 			cutOff = append(cutOff, step) // no other broker can restart before it is back
 		} else {
 			others = append(others, step)
