@@ -160,13 +160,7 @@ func afterFailure(s record.State, step plan.Step, in Situation, now time.Time) (
 	for _, a := range failedActions(s, step) {
 		st := s.Run.Actions[a.ID]
 		if what = append(what, a.ID+": "+st.Detail); headline == "" {
-			headline, why, todo = failedTo(a, in.Inventory), st.Detail, whereToLook(a, in.Inventory)
-			switch {
-			case st.Disconnected && a.Node != nil:
-				todo = "restore the connection to the host of " + called(in.Inventory, *a.Node)
-			case st.Spared: // nothing reached the node, so its log has no answer
-				todo = "fix the cause"
-			}
+			headline, why, todo = failedTo(a, in.Inventory), st.Detail, whereToLook(a, st, in.Inventory)
 		}
 	}
 	b := record.Blocked{Step: step.ID, What: strings.Join(what, "; "), Ends: ends}

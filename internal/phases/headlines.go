@@ -81,8 +81,12 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 }
 
 // whereToLook returns the first part of the advice for a failed action.
-func whereToLook(a plan.Action, inv cluster.Inventory) string {
+func whereToLook(a plan.Action, st record.ActionState, inv cluster.Inventory) string {
 	switch {
+	case st.Disconnected && a.Node != nil:
+		return "restore the connection to the host of " + called(inv, *a.Node)
+	case st.Spared: // nothing reached the node, so its log has no answer
+		return "fix the cause"
 	case a.Kind == plan.Stop && a.Node != nil:
 		return "check the server log of " + called(inv, *a.Node) + " for what delays its shutdown, and fix the cause"
 	case a.Kind == plan.RunDrill:
