@@ -42,7 +42,7 @@ func ActsUnconfirmed(s record.State) bool {
 }
 
 func blockedAsStale(s record.State) bool {
-	return s.Blocked != nil && s.Blocked.Gate == gates.OneDriver
+	return s.Blocked != nil && s.Blocked.AwaitsLock()
 }
 
 // Fence replaces a decision that this service must not carry out without the lock.

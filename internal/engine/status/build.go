@@ -120,7 +120,7 @@ func Build(in Input) Status {
 	s.Journey = upgradeOf(in)
 	s.ETASeconds = eta(in)
 	if b := in.State.Blocked; b != nil {
-		s.Blocked = &Reason{What: b.What, ToDo: withName(b.ToDo, in.Name), At: b.At, Gate: b.Gate, Step: b.Step, Automatic: b.Automatic() && b.Gate != gates.OneDriver}
+		s.Blocked = &Reason{What: b.What, ToDo: withName(b.ToDo, in.Name), At: b.At, Gate: b.Gate, Step: b.Step, Automatic: b.Automatic() && !b.AwaitsLock()}
 	}
 	if in.Broken != "" {
 		s.Blocked = &Reason{What: "journal: " + in.Broken, ToDo: "no further action runs; free space in the data directory, then restart the service", At: in.Now, Journal: true}
@@ -149,7 +149,7 @@ func runStatus(in Input) RunStatus {
 		return Finished
 	case in.Broken != "" || in.State.Blocked != nil:
 		return Blocked
-	case running && in.State.Run.Plan.Revert:
+	case running && in.reverts():
 		return Reverting
 	case running:
 		return Executing

@@ -31,10 +31,10 @@ func blockedStep(in *Input, found []Problem) []Problem {
 			}
 		}
 	}
-	if b.Automatic() && b.Gate != gates.OneDriver {
+	if b.Automatic() && !b.AwaitsLock() {
 		p.Action = humanize.Sentences(p.Action, "The block then ends automatically.")
 	}
-	if in.State.Finalizing() && revertOf(*in).Possible && b.Gate != gates.OneDriver {
+	if in.State.Finalizing() && revertOf(*in).Possible && !b.AwaitsLock() {
 		p.Action += " Finalize then continues and cannot be undone, so decide on a revert before that."
 	}
 	p.ID, p.Since, p.rank, p.Transient = StepBlocked, b.At, halting, false

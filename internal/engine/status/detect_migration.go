@@ -112,7 +112,7 @@ func describeDivergence(in *Input, subjects []subject) Problem {
 
 func (p Problem) aboutDifferences(in *Input) Problem {
 	const remedy = "List the differences with %s, and apply the remedy that it prints."
-	if run := in.State.Run; run != nil && run.Plan.Revert {
+	if in.reverts() {
 		return p.running(remedy+" Nothing is lost meanwhile: the revert waits before it stops the controllers.", compareAct(in))
 	}
 	return p.running("Do not revert or finalize. "+remedy, compareAct(in))

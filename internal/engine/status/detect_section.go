@@ -47,7 +47,7 @@ func describeInterruptedHandover(in *Input, _ []subject) Problem {
 		c.Cause, c.Action = truncateReason(v.Summary), v.Action
 	case s.Blocked != nil:
 		return c.running("Fix the cause of the block now: %s.", gatesAct(in))
-	case s.Run == nil || !s.Run.Plan.Revert:
+	case !in.reverts():
 		return c.running("Run %s now.", revertAct(in, cluster.Initial))
 	case s.Paused && s.Section() == plan.NoSection:
 		return c.running("Run %s now.", describePaused(*in).Act)

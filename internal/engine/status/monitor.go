@@ -140,7 +140,7 @@ func recovering(in *Input, d detector, was Problem) Problem {
 		Headline: "Recovering from " + d.title + ".", Cause: "the problem is gone, and counts as resolved if it stays away for " + formatDuration(clearAfter) + ". It was: “" + was.Headline + "”", Action: nothing}
 	if step, ok := activeStep(in); ok && len(was.Nodes) > 0 && (len(lists.Without(was.Nodes, step.Batch)) == 0 || drilling(in) && slices.Equal(was.Nodes, unreachable(in, in.Inventory.Controllers))) {
 		p.Cause = "migrator is restarting " + nodeList(*in, was.Nodes) + ", which should end the problem of the last " + formatDuration(in.Now.Sub(was.Since)) + ". If the restart fails or takes " + formatDuration(in.StepTimeout) + ", the step blocks and migrator alerts"
-	} else if run := in.State.Run; run != nil && run.Plan.Revert && d.id == SafetyAlarm && run.Approved.After(was.Since) {
+	} else if in.reverts() && d.id == SafetyAlarm && in.State.Run.Approved.After(was.Since) {
 		p.Cause = "the revert has started, which should end the problem; it blocks if it cannot continue. The problem was: “" + was.Headline + "”"
 	}
 	if _, behind, _ := underReplicated(*in); len(behind) > 0 {

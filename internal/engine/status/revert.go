@@ -66,7 +66,7 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 	run := in.State.Run
 	exists := r.Possible || r.Software != ""
 	expected := exists || r.Unknown && !finalizing
-	if run != nil && run.Plan.Revert {
+	if in.reverts() {
 		mode := map[string]string{string(cluster.Initial): " (ZooKeeper mode)", string(cluster.Load): " (migration mode)"}[run.Plan.Goal()]
 		if r.Availability, r.Note = RevertInProgress, "to "+run.Plan.Goal()+mode; in.State.Blocked != nil {
 			r.Note += "; it is blocked and needs your action"

@@ -116,7 +116,7 @@ func tell(in Input, s Status, detected []Problem) Story {
 	if len(causes) > 0 {
 		out.More = len(causes) - 1
 	}
-	if run := in.State.Run; run != nil && run.Plan.Revert {
+	if in.reverts() {
 		out.Back, out.Headline = true, revertPrefix+uncapitalize(out.Headline)
 	}
 	return out
@@ -150,7 +150,7 @@ func (p Problem) summarize(in Input, state StoryState, blocking bool) Story {
 	out := Story{State: state, Problem: p.ID, Headline: p.Headline, Why: p.Cause, ToDo: p.Action, Act: p.Command, Skip: abandonAct(in), Since: stamp(p.Since)}
 	switch b := in.State.Blocked; {
 	case in.Broken != "" || b != nil:
-		if out.State = StoryStopped; p.ID == StepBlocked && (!b.Automatic() || p.Command == nil && b.Gate != gates.OneDriver) {
+		if out.State = StoryStopped; p.ID == StepBlocked && (!b.Automatic() || p.Command == nil && !b.AwaitsLock()) {
 			out.Act = retryAct(&in)
 		}
 	case p.needsOperator || in.State.Finished && blocking && !p.Recovering:

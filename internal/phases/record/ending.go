@@ -1,5 +1,7 @@
 package record
 
+import "migrator/internal/phases/gates"
+
 // Ending is the condition that ends a block without `migrator retry`. A block that needs an
 // operator's decision has none, and neither does one that an earlier release wrote.
 type Ending string
@@ -19,3 +21,6 @@ const (
 func (b Blocked) Automatic() bool {
 	return b.Gate != "" || b.Ends != "" && b.Ends != EndsWithActions && len(b.Exited) == 0
 }
+
+// AwaitsLock reports whether the block lasts until this service holds the cluster's lock.
+func (b Blocked) AwaitsLock() bool { return b.Gate == gates.OneDriver }
