@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -80,7 +81,7 @@ func topicsThatExist(s facts.Snapshot, r *round) (facts.Fact[[]string], string) 
 	if !ok || !known {
 		return r.names, where
 	}
-	return facts.Known(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(deleting, name) }), r.names.Source(), r.names.Begun()), where
+	return facts.Known(lists.Without(names, deleting), r.names.Source(), r.names.Begun()), where
 }
 
 func missingIn(md facts.Metadata, names []string) []string {

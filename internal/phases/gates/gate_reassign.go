@@ -1,9 +1,8 @@
 package gates
 
 import (
-	"slices"
-
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 )
@@ -44,7 +43,7 @@ func (l *look) checkTarget(p *facts.Partition) {
 	if len(p.Removing) == 0 {
 		return
 	}
-	target := slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return slices.Contains(p.Removing, id) })
+	target := lists.Without(p.Replicas, p.Removing)
 	left := len(l.without(target))
 	if left == len(target) {
 		return

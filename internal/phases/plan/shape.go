@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -137,5 +138,5 @@ func defaulted() []string {
 
 // missing are the keys that the others lack.
 func missing(keys, others []string) string {
-	return strings.Join(slices.DeleteFunc(slices.Clone(keys), func(k string) bool { return slices.Contains(others, k) }), ", ")
+	return strings.Join(lists.Without(keys, others), ", ")
 }

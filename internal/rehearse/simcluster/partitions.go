@@ -189,7 +189,7 @@ type follower struct {
 
 // catchUp lets replicas that are back fetch for a while before they count.
 func (c *Cluster) catchUp(name string, i int, p *partition, by actor) {
-	if len(p.isr) == len(p.replicas) || !c.takesBack(p) || c.nodes[p.leader].proc == nil {
+	if len(p.isr) == len(p.replicas) || !c.canExpandISR(p) {
 		return
 	}
 	for _, id := range p.replicas {
@@ -202,6 +202,11 @@ func (c *Cluster) catchUp(name string, i int, p *partition, by actor) {
 		serial := n.proc.serial
 		c.in(c.between(100*time.Millisecond, 1200*time.Millisecond), func(c *Cluster) { c.caughtUp(key, serial) })
 	}
+}
+
+// canExpandISR reports whether the partition's leader is running and can change its ISR.
+func (c *Cluster) canExpandISR(p *partition) bool {
+	return c.takesBack(p) && c.nodes[p.leader].proc != nil
 }
 
 // takesBack says that the partition has a leader that can change its ISR.
@@ -227,7 +232,7 @@ func (c *Cluster) caughtUp(f follower, serial int) {
 	}
 	t := c.topics[f.topic]
 	p := t.partitions[f.partition]
-	if !c.takesBack(p) || c.nodes[p.leader].proc == nil || slices.Contains(p.isr, f.node) || !c.willing(f.node, now) {
+	if !c.canExpandISR(p) || slices.Contains(p.isr, f.node) || !c.willing(f.node, now) {
 		return
 	}
 	c.wrote(t, p)

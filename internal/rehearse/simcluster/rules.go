@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/execute"
 	"migrator/internal/kafka/cluster"
@@ -321,7 +322,7 @@ func (r *rules) brokerStop(c *Cluster, t execute.Task, what string) {
 	for name, topic := range c.topics {
 		for i, p := range topic.partitions {
 			full := fmt.Sprintf("%s-%d", name, i)
-			left := slices.DeleteFunc(slices.Clone(p.isr), func(id int32) bool { return slices.Contains(t.Step.Batch, id) })
+			left := lists.Without(p.isr, t.Step.Batch)
 			before, short := r.journal.approved.Short[full]
 			if slices.Contains(t.Step.Batch, p.leader) && !c.takesBack(p) && len(left) > 0 {
 				continue // nothing but this stop brings the missing ones back
