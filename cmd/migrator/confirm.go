@@ -30,3 +30,12 @@ func sendConfirmed(cmd *cobra.Command, send func(context.Context, string, client
 	f.order.Confirm = name
 	return send(cmd.Context(), name, f.order)
 }
+
+// showForApproval prints the plan that needs approval. No prompt may follow JSON output, so it
+// then returns the error that ends the command.
+func showForApproval(cmd *cobra.Command, name string, r *client.Refusal, asJSON bool) error {
+	if asJSON {
+		return errors.Join(printJSON(cmd.OutOrStdout(), planDoc{r.Plan}), &answered{code: exitWaiting})
+	}
+	return printPlan(cmd.OutOrStdout(), name, r.Plan, false)
+}

@@ -65,10 +65,7 @@ func reviewAndRun(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 }
 
 func reviewPlan(cmd *cobra.Command, name string, r *client.Refusal, asJSON bool) error {
-	if asJSON {
-		return errors.Join(printJSON(cmd.OutOrStdout(), planDoc{r.Plan}), &answered{code: exitWaiting})
-	}
-	if err := printPlan(cmd.OutOrStdout(), name, r.Plan, false); err != nil {
+	if err := showForApproval(cmd, name, r, asJSON); err != nil {
 		return err
 	}
 	if !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()) {

@@ -80,10 +80,7 @@ func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) e
 
 // chooseBack shows the way back; a person at a terminal may type the name.
 func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refusal, now status.Revert) (client.Command, error) {
-	if f.json {
-		return f.order, errors.Join(printJSON(cmd.OutOrStdout(), planDoc{r.Plan}), &answered{code: exitWaiting})
-	}
-	if err := printPlan(cmd.OutOrStdout(), name, r.Plan, false); err != nil {
+	if err := showForApproval(cmd, name, r, f.json); err != nil {
 		return f.order, err
 	}
 	warnAboutRevert(cmd, now)
