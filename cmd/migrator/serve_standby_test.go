@@ -108,8 +108,10 @@ func startStandby(t *testing.T) (*standbyHost, string) {
 	store, err := journal.Open(owner, h.pair.Known)
 	h.must(err)
 	w := mirror.Start(h.pair.Mirror, owner, store)
-	for w.Behind() != nil {
-		time.Sleep(10 * time.Millisecond)
+	for deadline := time.Now().Add(time.Minute); w.Behind() != nil; time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("the mirror has not caught up: %v", w.Behind())
+		}
 	}
 	w.Close()
 	h.must(store.Close())

@@ -31,10 +31,10 @@ func TestASurveyRunsBesideTheRoundsAndOnTopOfThem(t *testing.T) {
 			t.Error("known before the first survey has ended")
 		}
 		wait(t, 30*time.Second)
-		surveys := asked.Load() // the next round starts another one in the background
+		surveys, sawFiles := asked.Load(), withFiles.Load() // the next round starts another one in the background
 		got, ok := o.Round(t.Context(), want).Preflight.Get()
-		if !ok || len(got.Blocks) != 1 || surveys != 1 || !withFiles.Load() {
-			t.Errorf("known %v, %+v, asked %d times, the round's files were there: %v", ok, got, surveys, withFiles.Load())
+		if !ok || len(got.Blocks) != 1 || surveys != 1 || !sawFiles {
+			t.Errorf("known %v, %+v, asked %d times, the round's files were there: %v", ok, got, surveys, sawFiles)
 		}
 		if f := o.Round(t.Context(), Want{Files: true}).Preflight; f.Known() {
 			t.Error("shown in a round that does not want it")

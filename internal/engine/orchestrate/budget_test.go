@@ -18,17 +18,22 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// loadRecorder notes what the service asks of the cluster while a batch restarts.
+// loadRecorder notes what the service asks of the cluster.
 type loadRecorder struct {
 	*simcluster.Life
+	only func(observe.Want) bool // nil records every poll
+
+	mu    sync.Mutex
 	polls []time.Time
 	wants []observe.Want
 	pace  canary.Pace
 }
 
 func (r *loadRecorder) Round(ctx context.Context, want observe.Want) facts.Snapshot {
-	if len(want.Restarting) == 1 {
+	if r.only == nil || r.only(want) {
+		r.mu.Lock()
 		r.polls, r.wants = append(r.polls, time.Now()), append(r.wants, want)
+		r.mu.Unlock()
 	}
 	return r.Life.Round(ctx, want)
 }
@@ -40,7 +45,7 @@ func TestBudget_HoldsWhileABatchRestarts(t *testing.T) {
 	t.Parallel()
 	o := simcluster.Options{Seed: 1, Brokers: 40, Restart: 20 * time.Second, Topics: []simcluster.Topic{{Name: "orders", Partitions: 20_000, Replicas: 3, MinISR: 2}}}
 	simulate(t, o, func(h *healing) {
-		var r loadRecorder
+		r := loadRecorder{only: func(w observe.Want) bool { return len(w.Restarting) == 1 }}
 		h.end()
 		h.run = open(h.t, h.c.Migration(), h.c, &book{Store: h.store}, func(d *orchestrate.Deps) {
 			r.Life, d.Observer, d.Canary = d.Observer.(*simcluster.Life), &r, &r
@@ -83,23 +88,9 @@ func TestBudget_ThePollGapDoesNotDelayTheStopOfABrokerThatWouldDeleteRecords(t *
 	})
 }
 
-// wantRecorder notes what each poll asks for.
-type wantRecorder struct {
-	*simcluster.Life
-	mu    sync.Mutex
-	wants []observe.Want
-}
-
-func (r *wantRecorder) Round(ctx context.Context, want observe.Want) facts.Snapshot {
-	r.mu.Lock()
-	r.wants = append(r.wants, want)
-	r.mu.Unlock()
-	return r.Life.Round(ctx, want)
-}
-
 func TestBudget_ALongSyncMeetsNoScanAndNoCommandOnEveryBroker(t *testing.T) {
 	withManyUsers(t, func(h *healing) {
-		var r wantRecorder
+		var r loadRecorder
 		h.end()
 		h.run = open(h.t, h.c.Migration(), h.c, &book{Store: h.store}, func(d *orchestrate.Deps) { r.Life, d.Observer = d.Observer.(*simcluster.Life), &r })
 		h.reach(func(s status.Status) bool { return syncs(s) && s.Step != nil && s.Step.Kind == plan.DrillStep })

@@ -20,12 +20,7 @@ func TestAWayBackWhereSeveralBrokersCanChangeNoISRNeedsNobody(t *testing.T) {
 				c, s := simcluster.New(simcluster.Options{Seed: 1, Brokers: 6, Topics: []simcluster.Topic{{Name: "orders", Partitions: 12, Replicas: 3, MinISR: 2}}}), simcluster.NewStore()
 				r := begin(t, c, s, afterEntry, nil)
 				defer r.end()
-				loaded := func(st status.Status) bool {
-					return st.RunStatus == status.NeedsApproval && st.Phase != nil && *st.Phase == cluster.Load && st.PhaseComplete
-				}
-				if ok, last := r.attend(30*time.Minute, loaded, r.onward); !ok {
-					t.Fatalf("%s %q", last.RunStatus, last.Detail)
-				}
+				r.completeLoad(t)
 				before := c.Starts()
 				c.Freeze(frozen...)
 				if err := turnBack(t.Context(), r.m, r.m.Status().Name, cluster.Initial); err != nil {
