@@ -73,6 +73,9 @@ type replicaDir struct {
 	partition
 }
 
+// needsTopicID is false for a replica whose topic has no ID, which MIG212 reports.
+func (d replicaDir) needsTopicID() bool { return !d.assigned || d.topic.id != "" }
+
 // replicaDirs returns a function that resolves a directory name to its topic and partition.
 func (l *look) replicaDirs() func(broker int32, name string) replicaDir {
 	byName := map[string]topic{}
@@ -129,7 +132,7 @@ func checkPartitionsWithoutID(l *look) {
 			l.about(n).found(n.Name()+" "+dir+"/"+name, seen, fix)
 		}
 		for _, name := range f.Bare {
-			if replica := lookup(n.ID, name); !assigned && (!replica.assigned || replica.topic.id != "") {
+			if !assigned && lookup(n.ID, name).needsTopicID() {
 				report(name, "no partition.metadata", false)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -226,22 +227,35 @@ func (l looker) leads(ctx context.Context, name string) (string, error) {
 // many partitions there are.
 func (l looker) folder(ctx context.Context, dir string) (findings.Folder, error) {
 	var f findings.Folder
-	// With the slash, find follows a log directory that is a symlink.
-	top := []string{"find", strings.TrimRight(dir, "/") + "/", "-mindepth", "1", "-maxdepth", "1", "-type", "d"}
-	odd, whole, err := l.output(ctx, append(top, "(", "-name", "__cluster_metadata-0", "-o", "-name", "*-stray", "-o", "-name", "*-delete", ")", "-print"), 0)
+	odd, whole, err := l.findDirs(ctx, dir, "(", "-name", "__cluster_metadata-0", "-o", "-name", "*-stray", "-o", "-name", "*-delete", ")")
 	if err != nil {
 		return f, err
 	}
-	f.Odd = names(odd, dir)
-	bare, whole2, err := l.output(ctx, append(top, "-name", "*-[0-9]*", "!", "-name", "*-stray", "!", "-name", "*-delete", "!", "-name", "*-future", "!", "-name", "__cluster_metadata-0",
-		"!", "-exec", "test", "-e", "{}/partition.metadata", ";", "-print"), 0)
+	f.Odd = odd
+	bare, whole2, err := l.findBareDirs(ctx, dir, "-name", "*-[0-9]*", "!", "-name", "*-stray", "!", "-name", "*-delete", "!", "-name", "*-future", "!", "-name", "__cluster_metadata-0")
 	if err != nil {
 		return f, err
 	}
-	f.Bare = names(bare, dir)
+	f.Bare = bare
 	f.TopicIDs, err = noderead.TopicIDs(ctx, l.machine, dir)
 	f.Whole = whole && whole2
 	return f, err
+}
+
+// findDirs lists the subdirectories of a log directory that match an expression of find.
+func (l looker) findDirs(ctx context.Context, dir string, expression ...string) (found []string, complete bool, err error) {
+	// With the slash, find follows a log directory that is a symlink.
+	argv := slices.Concat([]string{"find", strings.TrimRight(dir, "/") + "/", "-mindepth", "1", "-maxdepth", "1", "-type", "d"}, expression, []string{"-print"})
+	text, complete, err := l.output(ctx, argv, 0)
+	if err != nil && strings.Contains(err.Error(), "No such file") { // a partition may have been deleted during the listing
+		text, complete, err = l.output(ctx, argv, 0)
+	}
+	return names(text, dir), complete, err
+}
+
+// findBareDirs is findDirs for the directories without partition.metadata.
+func (l looker) findBareDirs(ctx context.Context, dir string, expression ...string) (found []string, complete bool, err error) {
+	return l.findDirs(ctx, dir, append(expression, "!", "-exec", "test", "-e", "{}/partition.metadata", ";")...)
 }
 
 // names are the entries of dir in find's output; a name that Kafka could not

@@ -50,6 +50,7 @@ func around(ctx context.Context, m config.Migration, snap facts.Snapshot, progre
 // nodes asks the machines, but for those whose answers are remembered.
 func nodes(ctx context.Context, m config.Migration, s *findings.Survey, seen chains, memory *Cache, now time.Time) {
 	machines(ctx, m, s, memory, now)
+	settler{readZnodes, stillBare}.settle(ctx, s, now)
 	statefulSets(ctx, s)
 	deliveries(ctx, s, memory, now)
 	entrypoints(ctx, s, memory, now)

@@ -18,8 +18,7 @@ func tree(ctx context.Context, zk *zkread.Reader, progress func(done, seen int))
 	before, okBefore := listTopics(ctx, zk)
 	var nodes []findings.Znode
 	_, err := zk.Contents(ctx, "/", func(z zkread.Znode) error {
-		nodes = append(nodes, findings.Znode{Path: z.Path, Readable: z.Readable, Why: z.Why, Data: z.Data, Version: z.Version,
-			EphemeralOwner: z.EphemeralOwner, CreatedMs: z.CreatedMs, ModifiedMs: z.ModifiedMs})
+		nodes = append(nodes, surveyedZnode(z))
 		return nil
 	}, progress)
 	if err != nil {
@@ -29,6 +28,11 @@ func tree(ctx context.Context, zk *zkread.Reader, progress func(done, seen int))
 		nodes = withoutChangedTopics(nodes, before, after)
 	}
 	return facts.Known(findings.NewTree(nodes), source, begun)
+}
+
+func surveyedZnode(z zkread.Znode) findings.Znode {
+	return findings.Znode{Path: z.Path, Readable: z.Readable, Why: z.Why, Data: z.Data, Version: z.Version,
+		EphemeralOwner: z.EphemeralOwner, CreatedMs: z.CreatedMs, ModifiedMs: z.ModifiedMs}
 }
 
 type topicState int
