@@ -22,3 +22,12 @@ func TestWithin(t *testing.T) {
 		}
 	}
 }
+
+func TestInnermost_ChoosesTheDeepestMount(t *testing.T) {
+	mounts := []string{"/data", "/data/kafka/", "/data/k"}
+	for file, want := range map[string]string{"/data": "/data", "/data/kafka/a": "/data/kafka/", "/data/kafka2": "/data", "/etc": ""} {
+		if got, ok := Innermost(file, mounts, func(m string) string { return m }); got != want || ok != (want != "") {
+			t.Errorf("Innermost(%q) = %q, %t, want %q", file, got, ok, want)
+		}
+	}
+}

@@ -60,13 +60,8 @@ func (l *look) mounted(n config.Node) string {
 
 // outside maps a container directory to its host path through the deepest mount that contains it.
 func (c Container) outside(dir string) string {
-	var best Mount
-	for _, m := range c.Mounts {
-		if slashpath.Within(dir, m.Inside) && len(m.Inside) > len(best.Inside) {
-			best = m
-		}
-	}
-	if best.Inside == "" {
+	best, ok := slashpath.Innermost(dir, c.Mounts, func(m Mount) string { return m.Inside })
+	if !ok {
 		return dir
 	}
 	return path.Join(best.Outside, strings.TrimPrefix(dir, best.Inside))

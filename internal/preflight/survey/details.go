@@ -203,13 +203,11 @@ func (l looker) describeContainer(ctx context.Context, k *jvm, program, id, home
 
 // hostPath returns the host path of a file in the container, or "" if the file is not in a mount.
 func (c containerInfo) hostPath(file string) string {
-	best, out := "", ""
-	for _, m := range c.Mounts {
-		if inside := path.Clean(m.Destination); slashpath.Within(file, inside) && len(inside) > len(best) {
-			best, out = inside, path.Join(m.Source, strings.TrimPrefix(path.Clean(file), inside))
-		}
+	m, ok := slashpath.Innermost(file, c.Mounts, func(m mount) string { return m.Destination })
+	if !ok {
+		return ""
 	}
-	return out
+	return path.Join(m.Source, strings.TrimPrefix(path.Clean(file), path.Clean(m.Destination)))
 }
 
 // hostProperties returns the host path of a properties file, or "" unless it is mounted with its

@@ -64,12 +64,13 @@ func InspectService(ctx context.Context, host remote.Node, n config.Node, file [
 	out := Service{Digest: remote.Sum(definition)}
 	planned := p.resolved(s.Volumes)
 	for _, dir := range dirs {
-		loss := storageLoss(path.Clean(dir), planned, present, exists)
+		next, now := mountOf(dir, planned), mountOf(dir, present)
+		loss := storageLoss(next, now, exists)
 		if loss == "" {
 			continue
 		}
 		loss = sanitize.Line(dir + " " + loss)
-		if out.Losses = append(out.Losses, loss); !passedOn(mountOf(dir, present), mountOf(dir, planned)) {
+		if out.Losses = append(out.Losses, loss); !passedOn(now, next) {
 			out.lostByUp = append(out.lostByUp, loss)
 		}
 	}
@@ -112,11 +113,10 @@ func containerMounts(ctx context.Context, host remote.Node, d *config.Deliver) (
 }
 
 // mountOf is the innermost mount that has the directory, or zero.
-func mountOf(dir string, mounts []mount) (found mount) {
-	for _, m := range mounts {
-		if m.Target = path.Clean(m.Target); slashpath.Within(dir, m.Target) && len(m.Target) > len(found.Target) {
-			found = m
-		}
+func mountOf(dir string, mounts []mount) mount {
+	found, ok := slashpath.Innermost(dir, mounts, func(m mount) string { return m.Target })
+	if ok {
+		found.Target = path.Clean(found.Target)
 	}
 	return found
 }
@@ -133,10 +133,9 @@ func passedOn(present, planned mount) bool {
 	return present.anonymous() && (len(planned.Target) < len(present.Target) || planned.Type == "volume" && planned.Source == "" && planned.Target == present.Target)
 }
 
-// storageLoss explains why a new container would not have the content of dir. It returns "" if the
-// content is preserved.
-func storageLoss(dir string, planned, present []mount, exists bool) string {
-	next, now := mountOf(dir, planned), mountOf(dir, present)
+// storageLoss explains why a directory would lose its content when the mount next replaces the
+// mount now. It returns "" if the content is preserved.
+func storageLoss(next, now mount, exists bool) string {
 	switch {
 	case !exists && (!next.persistent() || next.Source == ""):
 		return "is not on a bind mount or a named volume"

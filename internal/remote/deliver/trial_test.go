@@ -75,7 +75,7 @@ func TestStorageLoss(t *testing.T) {
 		"a new node":                       {bind("/srv/1", "/kafka"), nil, false, ""},
 		"a new node with anonymous volume": {[]mount{{Type: "volume", Target: "/kafka"}}, nil, false, "not on a bind mount or a named volume"},
 	} {
-		if got := storageLoss("/kafka/data", tt.planned, tt.present, tt.exists); !strings.Contains(got, tt.want) || (got == "") != (tt.want == "") {
+		if got := storageLoss(mountOf("/kafka/data", tt.planned), mountOf("/kafka/data", tt.present), tt.exists); !strings.Contains(got, tt.want) || (got == "") != (tt.want == "") {
 			t.Errorf("%s: %q, want %q", name, got, tt.want)
 		}
 	}

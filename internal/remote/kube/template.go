@@ -82,12 +82,7 @@ func (w workload) spec() podSpec { return w.Spec.Template.Spec }
 
 // mountOf is the innermost mount that has the path.
 func (w workload) mountOf(path string) (found mount, ok bool) {
-	for _, m := range w.main.VolumeMounts {
-		if slashpath.Within(path, m.MountPath) && len(m.MountPath) > len(found.MountPath) {
-			found, ok = m, true
-		}
-	}
-	return found, ok
+	return slashpath.Innermost(path, w.main.VolumeMounts, func(m mount) string { return m.MountPath })
 }
 
 func (w workload) layout() (Layout, error) {
