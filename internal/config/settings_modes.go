@@ -20,6 +20,19 @@ func (n Node) SettingsIn(mode cluster.Mode) []Setting {
 	return slices.DeleteFunc(slices.Clone(n.Settings), func(s Setting) bool { return !s.AppliesIn(mode) })
 }
 
+// SettingValues are the distinct values that the node's settings give a key, in the order of the migration.
+func (n Node) SettingValues(key string) (values []string) {
+	for _, mode := range settingModes {
+		for _, s := range slices.Backward(n.SettingsIn(mode)) {
+			if s.Key == key {
+				values = append(values, strings.TrimSpace(s.Value))
+				break
+			}
+		}
+	}
+	return slices.Compact(values)
+}
+
 // overlaps reports whether two settings give a value to the same key in some mode.
 func (s Setting) overlaps(other Setting) bool {
 	return s.Key == other.Key && slices.ContainsFunc(settingModes, func(mode cluster.Mode) bool { return s.AppliesIn(mode) && other.AppliesIn(mode) })

@@ -231,7 +231,7 @@ func checkOddSuperUsers(l *look) {
 		l.oddUsers(f.at("super.users"), f.value("super.users"))
 	}
 	for _, n := range l.s.Migration.Nodes {
-		for _, users := range settingInEachMode(n, "super.users") {
+		for _, users := range n.SettingValues("super.users") {
 			l.oddUsers(n.Name()+" settings in migrations.yaml", users)
 		}
 	}
@@ -253,23 +253,10 @@ func (l *look) oddUsers(where, users string) {
 
 // setting is an extra setting of a node in migrations.yaml; the last one counts.
 func setting(n config.Node, key string) (string, bool) {
-	if values := settingInEachMode(n, key); len(values) > 0 {
+	if values := n.SettingValues(key); len(values) > 0 {
 		return values[len(values)-1], true
 	}
 	return "", false
-}
-
-// settingInEachMode are the distinct values that a key gets, in the order of the migration.
-func settingInEachMode(n config.Node, key string) (values []string) {
-	for _, mode := range []cluster.Mode{cluster.ZKMigrating, cluster.KRaft} {
-		for _, s := range slices.Backward(n.SettingsIn(mode)) {
-			if s.Key == key {
-				values = append(values, strings.TrimSpace(s.Value))
-				break
-			}
-		}
-	}
-	return slices.Compact(values)
 }
 
 // firstBroker is the file that the controllers' settings are taken from.

@@ -34,7 +34,7 @@ func checkTlsLimits(l *look) {
 				here = first.value(key)
 			}
 			for _, f := range l.brokerFiles() {
-				values := settingInEachMode(f.node, prefix+key)
+				values := f.node.SettingValues(prefix + key)
 				if len(values) == 0 {
 					values = []string{f.onListener(q.Name, key)}
 				}

@@ -91,7 +91,7 @@ var scramControllers = row{Row{Code: "MIG331", Severity: Block, Kind: gates.Safe
 func checkScramControllers(l *look) {
 	const key, fix = "sasl.mechanism.controller.protocol", "Use mTLS, PLAIN over TLS or GSSAPI on the controller listener, for both controllers and brokers."
 	for _, n := range l.s.Migration.Nodes {
-		for _, v := range settingInEachMode(n, key) {
+		for _, v := range n.SettingValues(key) {
 			if strings.HasPrefix(strings.ToUpper(v), "SCRAM") {
 				l.about(n).found(n.Name()+" settings in migrations.yaml", key+"="+v, fix)
 			}
