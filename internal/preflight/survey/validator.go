@@ -12,7 +12,6 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/preflight/findings"
-	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
 )
 
@@ -62,20 +61,19 @@ func (k validator) validate(ctx context.Context, file []byte) (rejection string,
 		return "", err
 	}
 	input := slices.Concat([]byte(strings.Join(head, "\n")+"\n"), file)
-	for _, prefix := range prefixes {
-		text, err := remote.Feed(ctx, k.machine, slices.Concat(k.execPrefix, prefix, []string{"sh", "-c", validateScript, "sh", k.process.PID}), input)
-		var notStarted *remote.NotStartedError
-		if err != nil && !(errors.As(err, &notStarted) && notStarted.NoProgram()) {
-			return "", err
-		}
-		if _, output, began := strings.Cut("\n"+text, "\nreads\n"); began {
-			if rejection, err = parseValidation(output); k.borrowed && (strings.Contains(rejection, "could not be found") || strings.Contains(rejection, "invalid addresses")) {
-				return "", errors.New(rejection)
-			}
-			return rejection, err
-		}
+	output, ran, err := noderead.RunAs(ctx, k.machine, k.execPrefix, prefixes, []string{validateScript, "sh", k.process.PID}, "reads", input)
+	if err != nil {
+		return "", err
 	}
-	return "", errors.New("cannot run commands as the user of its process with runuser, su or sudo")
+	if !ran {
+		return "", errors.New("cannot run commands as the user of its process with runuser, su or sudo")
+	}
+	rejection, err = parseValidation(output)
+	dependsOnHost := strings.Contains(rejection, "could not be found") || strings.Contains(rejection, "invalid addresses")
+	if k.borrowed && dependsOnHost {
+		return "", errors.New(rejection)
+	}
+	return rejection, err
 }
 
 // rejectionExceptions are the exceptions that Kafka throws for an invalid file.

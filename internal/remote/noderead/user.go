@@ -63,3 +63,20 @@ func AsOwnerOf(ctx context.Context, host remote.Node, inside []string, pid strin
 		return SwitchUserCommands(fields[2], ""), nil
 	}
 }
+
+// RunAs runs a shell script, followed by its arguments, with the first of the prefixes that works.
+// The script prints the line marker first, which distinguishes its output from that of a prefix.
+// ran is false if no prefix works.
+func RunAs(ctx context.Context, host remote.Node, inside []string, prefixes [][]string, script []string, marker string, input []byte) (output string, ran bool, err error) {
+	for _, prefix := range prefixes {
+		text, err := remote.Feed(ctx, host, slices.Concat(inside, prefix, []string{"sh", "-c"}, script), input)
+		var absent *remote.NotStartedError
+		if err != nil && !(errors.As(err, &absent) && absent.NoProgram()) {
+			return "", false, err
+		}
+		if _, output, ran = strings.Cut("\n"+text, "\n"+marker+"\n"); ran {
+			return output, true, nil
+		}
+	}
+	return "", false, nil
+}

@@ -14,6 +14,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/remote"
+	"migrator/internal/remote/noderead"
 )
 
 var (
@@ -21,20 +22,13 @@ var (
 	errNoUser    = errors.New("migrator cannot run commands as the user of its process")
 )
 
-// runAs runs a shell script, followed by its arguments, with the first of the prefixes that works.
-// The script prints "probing" first, which distinguishes its output from that of a prefix.
+// runAs runs a script that prints "probing" first.
 func runAs(ctx context.Context, host remote.Node, inside []string, prefixes [][]string, script []string, input []byte) (string, error) {
-	for _, prefix := range prefixes {
-		text, err := remote.Feed(ctx, host, slices.Concat(inside, prefix, []string{"sh", "-c"}, script), input)
-		var absent *remote.NotStartedError
-		if err != nil && !(errors.As(err, &absent) && absent.NoProgram()) {
-			return "", err
-		}
-		if _, answer, began := strings.Cut("\n"+text, "\nprobing\n"); began {
-			return answer, nil
-		}
+	answer, ran, err := noderead.RunAs(ctx, host, inside, prefixes, script, "probing", input)
+	if err == nil && !ran {
+		return "", errNoUser
 	}
-	return "", errNoUser
+	return answer, err
 }
 
 // reportExit ends a script with the exit code of its JVM, which prints nothing when it is killed.
