@@ -35,15 +35,15 @@ func (q *Quorum) restartWithFile(ctx context.Context, m member, step recovery.St
 		return err
 	}
 	defer brokers.Close()
-	// A voter that an earlier attempt has stopped may be the reason why there is no leader.
-	if !written && m.Role == cluster.Broker {
-		if err := q.awaitLeader(ctx); err != nil {
-			return err
-		}
-	}
 	if written {
 		err = q.start(ctx, m)
 	} else {
+		// A voter that an earlier attempt has stopped may be the reason why there is no leader.
+		if m.Role == cluster.Broker {
+			if err := q.awaitLeader(ctx); err != nil {
+				return err
+			}
+		}
 		err = q.whileStopped(ctx, m, q.restartChecks(brokers, m), func() error { return q.replaceFile(ctx, m, step) })
 	}
 	if err != nil {
