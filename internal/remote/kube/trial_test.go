@@ -74,6 +74,8 @@ func TestSecretSize_CountsEveryPod(t *testing.T) {
 	}
 }
 
+const runningPod = `{"metadata": {"uid": "a"}, "spec": {"containers": [{"name": "kafka"}]}, "status": {"containerStatuses": [{"name": "kafka", "state": {"running": {}}}]}}`
+
 // pendingPods is an API server whose pods never end. It fails after outageAt.
 type pendingPods struct{ outageAt time.Time }
 
@@ -85,7 +87,7 @@ func (p pendingPods) RoundTrip(r *http.Request) (*http.Response, error) {
 	if time.Now().After(p.outageAt) {
 		code = http.StatusServiceUnavailable
 	}
-	return &http.Response{StatusCode: code, Body: io.NopCloser(strings.NewReader(`{"metadata": {"uid": "a"}}`))}, nil
+	return &http.Response{StatusCode: code, Body: io.NopCloser(strings.NewReader(runningPod))}, nil
 }
 
 func TestTrialPod_ThatHangsIsAFaultOnlyIfItWasSeenToHang(t *testing.T) {
@@ -110,6 +112,20 @@ func TestTrialPod_ThatHangsIsAFaultOnlyIfItWasSeenToHang(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestTrialPod_EachHasItsOwnTimeLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n := &Node{Pod: config.Pod{Container: "kafka"}, api: &client{http: &http.Client{Transport: pendingPods{time.Now().Add(time.Hour)}}}}
+		n.exec = func(context.Context, config.Pod, ...string) ([]byte, error) {
+			return []byte("/usr/bin/java\n\ncluster.id=a\nend of file"), nil
+		}
+		trials := make([]podTrial, 3) // the third starts when the first two have timed out
+		faults, err := n.try(t.Context(), workloadOf(t, envSpec), []byte("log.dirs=/data\n"), trials)
+		if err != nil || strings.Count(strings.Join(faults, "\n"), errUnfinished.Error()) != len(trials) {
+			t.Errorf("faults %q, error %v; want a timeout of each trial", faults, err)
+		}
+	})
 }
 
 func TestEntries_RejectAFileThatTheControllerDoesNotRead(t *testing.T) {
