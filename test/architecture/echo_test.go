@@ -1,7 +1,6 @@
 package architecture
 
 import (
-	"go/ast"
 	"slices"
 	"testing"
 )
@@ -10,16 +9,8 @@ import (
 func TestEcho_UsesOnlyReviewedMiddleware(t *testing.T) {
 	var used []string
 	for _, f := range sources(t) {
-		name, imported := f.nameOf("github.com/labstack/echo/v4/middleware")
-		if !imported {
-			continue
-		}
-		for n := range ast.Preorder(f.ast) {
-			if sel, ok := n.(*ast.SelectorExpr); ok {
-				if x, ok := sel.X.(*ast.Ident); ok && x.Name == name {
-					used = append(used, sel.Sel.Name)
-				}
-			}
+		for _, id := range f.uses("github.com/labstack/echo/v4/middleware") {
+			used = append(used, id.Name)
 		}
 	}
 	slices.Sort(used)

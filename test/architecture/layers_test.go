@@ -64,20 +64,11 @@ func TestClusterImportsNothingOfOurs(t *testing.T) {
 func TestPurePackagesReadNoClock(t *testing.T) {
 	clocks := []string{"Now", "Since", "Until", "Sleep", "After", "Tick", "NewTimer", "NewTicker", "AfterFunc"}
 	for _, f := range sources(t) {
-		name, ok := f.nameOf("time")
-		if !ok || !isPure(f.pkg) {
-			continue
+		for _, n := range f.uses("time") {
+			if isPure(f.pkg) && slices.Contains(clocks, n.Name) {
+				t.Errorf("%s:%d uses time.%s: a pure package is told the time, or a replayed journal would decide differently", f.at, f.line(n), n.Name)
+			}
 		}
-		ast.Inspect(f.ast, func(n ast.Node) bool {
-			sel, ok := n.(*ast.SelectorExpr)
-			if !ok {
-				return true
-			}
-			if x, ok := sel.X.(*ast.Ident); ok && x.Name == name && slices.Contains(clocks, sel.Sel.Name) {
-				t.Errorf("%s:%d uses time.%s: a pure package is told the time, or a replayed journal would decide differently", f.at, f.line(n), sel.Sel.Name)
-			}
-			return true
-		})
 	}
 }
 
@@ -188,23 +179,16 @@ func TestNothingBelowMainEndsTheProcessOrSleeps(t *testing.T) {
 		if under(f.pkg, "cmd") || under(f.pkg, "test") {
 			continue
 		}
-		ast.Inspect(f.ast, func(n ast.Node) bool {
-			sel, ok := n.(*ast.SelectorExpr)
-			if !ok {
-				return true
-			}
-			x, ok := sel.X.(*ast.Ident)
-			if !ok {
-				return true
-			}
-			if osName, imported := f.nameOf("os"); imported && x.Name == osName && sel.Sel.Name == "Exit" {
+		for _, n := range f.uses("os") {
+			if n.Name == "Exit" {
 				t.Errorf("%s:%d calls os.Exit: only main ends the process, so that a half-done batch is brought to an end", f.at, f.line(n))
 			}
-			if timeName, imported := f.nameOf("time"); imported && x.Name == timeName && sel.Sel.Name == "Sleep" && f.pkg != "internal/rehearse/lab" {
+		}
+		for _, n := range f.uses("time") {
+			if n.Name == "Sleep" && f.pkg != "internal/rehearse/lab" {
 				t.Errorf("%s:%d calls time.Sleep: every wait ends with its context", f.at, f.line(n))
 			}
-			return true
-		})
+		}
 		for _, d := range f.ast.Decls {
 			if fn, ok := d.(*ast.FuncDecl); ok && fn.Recv == nil && fn.Name.Name == "init" {
 				t.Errorf("%s:%d has an init function: nothing runs before main says so", f.at, f.line(fn))

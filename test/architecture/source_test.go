@@ -101,6 +101,23 @@ func (f file) nameOf(importPath string) (string, bool) {
 	return "", false
 }
 
+// uses lists the identifiers that the file selects from an imported package.
+func (f file) uses(importPath string) []*ast.Ident {
+	name, imported := f.nameOf(importPath)
+	if !imported {
+		return nil
+	}
+	var out []*ast.Ident
+	for n := range ast.Preorder(f.ast) {
+		if sel, ok := n.(*ast.SelectorExpr); ok {
+			if x, ok := sel.X.(*ast.Ident); ok && x.Name == name {
+				out = append(out, sel.Sel)
+			}
+		}
+	}
+	return out
+}
+
 // line is where a node stands.
 func (f file) line(n ast.Node) int { return f.fset.Position(n.Pos()).Line }
 
