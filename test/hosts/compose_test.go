@@ -29,7 +29,7 @@ func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
 	m, dir := startCompose(t, "../../docs/examples/compose/compose.yaml", confluentImage())
 	load := m.startWorkload(m.dialService, kgo.SeedBrokers("kafka-1:9092", "kafka-2:9092"))
 	example := strings.ReplaceAll(m.readDoc("examples/compose/migrations.yaml"), "/srv/kafka", dir)
-	m.on("ops", "cd "+dir, `for id in 1 2 3; do docker compose exec -T kafka-$id cat /etc/kafka/kafka.properties > kafka-$id/server.properties; done`)
+	m.copyProperties(dir, "/etc/kafka/kafka.properties")
 
 	m.put("ops", config, example+quickGates)
 	m.on("ops", "sed -i.whole '/^min.insync/d' "+dir+"/kafka-2/server.properties")
@@ -77,6 +77,12 @@ func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
 	load.verify()
 }
 
+// copyProperties copies each broker's generated properties file out of its container.
+func (m *hostCluster) copyProperties(dir, file string) {
+	m.t.Helper()
+	m.on("ops", "cd "+dir, `for id in 1 2 3; do docker compose exec -T kafka-$id cat `+file+` > kafka-$id/server.properties; done`)
+}
+
 // returnToComposeFile does without the override, and gives a broker a new container and another an empty volume.
 func (m *hostCluster) returnToComposeFile(dir string, load *workload) {
 	m.on("ops", "pkill -x migrator", "cd "+dir, "docker compose --profile kraft config | sed '/profiles:/,+1d' > merged.yaml", "mv merged.yaml compose.yaml", "rm compose.override.yaml")
@@ -95,7 +101,7 @@ func TestCompose_BitnamiWithAliasesAndSASL(t *testing.T) {
 	requireHosts(t)
 	m, dir := startCompose(t, "testdata/bitnami.yaml", bitnamiImage())
 	load := m.startWorkload(m.dialService, kgo.SeedBrokers("kafka-1:9092", "kafka-2:9092"))
-	m.on("ops", "cd "+dir, `for id in 1 2 3; do docker compose exec -T kafka-$id cat /opt/bitnami/kafka/config/server.properties > kafka-$id/server.properties; done`)
+	m.copyProperties(dir, "/opt/bitnami/kafka/config/server.properties")
 	example := strings.NewReplacer("/srv/kafka", dir, "2181/kafka", "2181", "prefix: KAFKA_", "prefix: KAFKA_CFG_", "=kafka-storage", "=kafka-storage.sh").Replace(m.readDoc("examples/compose/migrations.yaml"))
 	m.put("ops", config, example+quickGates)
 	t.Log(m.migrator(0, "preflight", "--config", config))

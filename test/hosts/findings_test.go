@@ -8,9 +8,8 @@ import (
 	"migrator/internal/preflight"
 )
 
-// expectFindings runs a preflight that must fail. want maps the code of each expected finding
-// to the place and the value that one of its items must name.
-func (m *hostCluster) expectFindings(file string, want map[string]preflight.Item) {
+// failingPreflight runs a preflight that must fail, and returns the items of each finding by code.
+func (m *hostCluster) failingPreflight(file string) map[string][]preflight.Item {
 	m.t.Helper()
 	var report preflight.Report
 	must(m.t, json.Unmarshal([]byte(m.migrator(3, "preflight", "--config", file, "--json")), &report))
@@ -18,6 +17,14 @@ func (m *hostCluster) expectFindings(file string, want map[string]preflight.Item
 	for _, f := range report.Findings {
 		items[f.Code] = append(items[f.Code], f.Items...)
 	}
+	return items
+}
+
+// expectFindings runs a preflight that must fail. want maps the code of each expected finding
+// to the place and the value that one of its items must name.
+func (m *hostCluster) expectFindings(file string, want map[string]preflight.Item) {
+	m.t.Helper()
+	items := m.failingPreflight(file)
 	for code, w := range want {
 		if !slices.ContainsFunc(items[code], func(i preflight.Item) bool { return containsWord(i.Where, w.Where) && containsWord(i.Seen, w.Seen) }) {
 			m.t.Errorf("%s has the items %+v, want %q at %s", code, items[code], w.Seen, w.Where)

@@ -105,7 +105,5 @@ func TestHosts_SurviveFaults(t *testing.T) {
 		m.do("network", "connect", "--ip", m.address(0), networkName, "z1")
 	})
 	s := m.driveWithRetries(atRest(cluster.DualWrite))
-	if s.Canary == nil || s.Canary.Lost != 0 || s.Canary.Acked == 0 {
-		t.Errorf("canary %+v, want acknowledged records and no losses", s.Canary)
-	}
+	assertCanaryIntact(t, s)
 }

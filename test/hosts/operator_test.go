@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"testing"
 	"time"
 
 	"migrator/internal/engine/status"
@@ -200,5 +201,13 @@ func (m *hostCluster) sleep(d time.Duration) {
 	case <-m.t.Context().Done():
 		m.t.Fatal(m.t.Context().Err())
 	case <-time.After(d):
+	}
+}
+
+// assertCanaryIntact checks that the canary has written records and has lost none.
+func assertCanaryIntact(t *testing.T, s status.Status) {
+	t.Helper()
+	if s.Canary == nil || s.Canary.Acked == 0 || s.Canary.Lost != 0 {
+		t.Errorf("canary: %+v, want records and none lost", s.Canary)
 	}
 }

@@ -2,13 +2,14 @@ package hosts_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime"
 	"strings"
 	"testing"
 	"time"
+
+	"migrator/test/testcmd"
 )
 
 // offlineClusterYAML describes a cluster whose nodes are all down. The dashboard still shows it.
@@ -136,9 +137,7 @@ func buildPackage(t *testing.T, kind string) string {
 func buildPackageIn(t *testing.T, source, kind string) string {
 	t.Helper()
 	out := t.TempDir()
-	if output, err := exec.CommandContext(t.Context(), "make", "-C", source, "package", "OUT="+out, "ARCHS="+runtime.GOARCH).CombinedOutput(); err != nil {
-		t.Fatalf("make package: %v\n%s", err, output)
-	}
+	testcmd.Run(t, "make", "-C", source, "package", "OUT="+out, "ARCHS="+runtime.GOARCH)
 	found, err := filepath.Glob(out + "/package/*." + kind)
 	if err != nil || len(found) != 1 {
 		t.Fatalf("%v, %v, want one %s", found, err, kind)

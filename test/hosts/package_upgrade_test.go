@@ -50,8 +50,6 @@ func TestDeb_UpgradesAServiceInTheMiddleOfASoak(t *testing.T) {
 		}
 		return s.RunStatus == status.Finished
 	})
-	if end.Canary == nil || end.Canary.Acked == 0 || end.Canary.Lost > 0 {
-		t.Errorf("canary: %+v, want records and none lost", end.Canary)
-	}
+	assertCanaryIntact(t, end)
 	m.on("ops", "/usr/bin/migrator evidence payments --out /root/evidence", "cd /root/evidence", "sha256sum --check --quiet SHA256SUMS")
 }

@@ -1,18 +1,14 @@
 package hosts_test
 
 import (
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"migrator/internal/preflight"
 )
 
 // MIG380: broker 1 has no volume.
@@ -25,17 +21,15 @@ func TestRemedies_ForDataInAContainerDoNoHarm(t *testing.T) {
 	must(t, os.WriteFile(file, []byte(strings.Replace(string(definition), volume, "#"+volume, 1)), 0o644))
 	m, dir := startCompose(t, file, confluentImage())
 	load := m.startWorkload(m.dialService, kgo.SeedBrokers("kafka-1:9092", "kafka-2:9092"))
-	m.on("ops", "cd "+dir, `for id in 1 2 3; do docker compose exec -T kafka-$id cat /etc/kafka/kafka.properties > kafka-$id/server.properties; done`)
+	m.copyProperties(dir, "/etc/kafka/kafka.properties")
 	m.put("ops", config, strings.ReplaceAll(m.readDoc("examples/compose/migrations.yaml"), "/srv/kafka", dir)+quickGates)
 
-	var report preflight.Report
-	must(t, json.Unmarshal([]byte(m.migrator(3, "preflight", "--config", config, "--json")), &report))
-	at := slices.IndexFunc(report.Findings, func(f preflight.Finding) bool { return f.Code == "MIG380" })
-	if at < 0 {
-		t.Fatalf("preflight does not report MIG380: %+v", report.Findings)
+	items := m.failingPreflight(config)
+	if len(items["MIG380"]) == 0 {
+		t.Fatalf("preflight does not report MIG380: %+v", items)
 	}
 	placeholders := strings.NewReplacer("CONTAINER", "kafka-kafka-1-1", "DIR", "/var/lib/kafka/data", "TARGET", "kafka-1/data", "SERVICE", "kafka-1")
-	commands := regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(placeholders.Replace(report.Findings[at].Items[0].Fix), -1)
+	commands := regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(placeholders.Replace(items["MIG380"][0].Fix), -1)
 	if len(commands) != 2 {
 		t.Fatalf("the remedy has the commands %q", commands)
 	}

@@ -127,3 +127,11 @@ func (op *operator) compareMetadata() (exit int, audit gates.Audit) {
 	op.t.Logf("compare exited %d: %s", exit, errs)
 	return exit, decodeAs[gates.Audit](op.t, out)
 }
+
+// assertCanaryIntact checks that the canary has written records and has lost none.
+func assertCanaryIntact(t *testing.T, s status.Status) {
+	t.Helper()
+	if s.Canary == nil || s.Canary.Acked == 0 || s.Canary.Lost != 0 {
+		t.Errorf("canary: %+v, want records and none lost", s.Canary)
+	}
+}

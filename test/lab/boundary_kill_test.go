@@ -103,9 +103,7 @@ func TestServiceDiesAtEveryKindOfBoundary(t *testing.T) {
 			t.Errorf("controller %d was started %d times, want once", id, n)
 		}
 	}
-	if s := op.status(); s.Canary == nil || s.Canary.Lost != 0 || s.Canary.Acked == 0 {
-		t.Errorf("canary %+v, want records and none lost", s.Canary)
-	}
+	assertCanaryIntact(t, op.status())
 }
 
 // dies gives the service its next deaths. Those given before must be past.

@@ -242,10 +242,7 @@ func javaClientCommand(t *testing.T) []string {
 	kafka, classes := jarsFor(t, lab.Options{}).Home, t.TempDir()
 	strimzi := filepath.Join(filepath.Dir(kafka), "strimzi-oauth-"+strimziVersion)
 	runScript(t, `sh "$1/strimzi.sh" "$2" "$3"; javac -cp "$4/libs/*" -d "$5" "$1/Connect.java"`, corpusDir, strimziVersion, strimzi, kafka, classes)
-	java, err := lab.FindJava(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	java := findJava(t)
 	return []string{java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "--add-exports=java.security.jgss/sun.security.krb5=ALL-UNNAMED",
 		javaSecurityOption(t), "-cp", classes + ":" + kafka + "/libs/*:" + strimzi + "/*", "Connect"}
 }

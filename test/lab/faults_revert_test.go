@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse/lab"
@@ -107,5 +108,5 @@ func (op *operator) missingInZooKeeper(topics []string) []string {
 	if err != nil {
 		op.t.Fatal(err)
 	}
-	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return slices.Contains(stored, topic) })
+	return lists.Without(topics, stored)
 }

@@ -80,9 +80,7 @@ func revertWithFrozenISRs(t *testing.T, brokers int) *operator {
 		t.Errorf("brokers %v lost their thread, want broker %d among them", frozen, last)
 	}
 	op.startedSince(started, 1)
-	if s := op.status(); s.Canary == nil || s.Canary.Lost != 0 || s.Canary.Acked == 0 {
-		t.Errorf("canary %+v, want records and none lost", s.Canary)
-	}
+	assertCanaryIntact(t, op.status())
 	return op
 }
 

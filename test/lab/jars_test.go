@@ -81,3 +81,12 @@ func typicalRequests(ctx context.Context, bootstrap []string) error {
 	_, elected := admin.ElectLeaders(ctx, kadm.ElectPreferredReplica, nil)
 	return errors.Join(consumed, altered, topic, broker, dirs, elected)
 }
+
+func findJava(t *testing.T) string {
+	t.Helper()
+	java, err := lab.FindJava(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return java
+}

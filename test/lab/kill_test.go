@@ -54,7 +54,5 @@ func TestServiceKilledInTheMiddleOfRolls(t *testing.T) {
 			t.Errorf("controller %d still has the migration flag in its file", id)
 		}
 	}
-	if last.Canary == nil || last.Canary.Lost != 0 || last.Canary.Acked == 0 {
-		t.Errorf("canary %+v, want records and none lost", last.Canary)
-	}
+	assertCanaryIntact(t, last)
 }

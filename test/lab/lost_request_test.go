@@ -56,8 +56,7 @@ func TestLoad_ALostISRChangeAsksForTheLeadersRestart(t *testing.T) {
 	client, err := kgo.NewClient(kgo.SeedBrokers(c.Bootstrap()...), kgo.DefaultProduceTopic("held"), kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite())
 	must(err)
 	defer client.Close()
-	created, err := (&kmsg.CreateTopicsRequest{TimeoutMillis: 60_000, Topics: []kmsg.CreateTopicsRequestTopic{{Topic: "held", NumPartitions: -1, ReplicationFactor: -1,
-		ReplicaAssignment: []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: []int32{leader, controller, last}}}}}}).RequestWith(t.Context(), client)
+	created, err := (&kmsg.CreateTopicsRequest{TimeoutMillis: 60_000, Topics: []kmsg.CreateTopicsRequestTopic{assignedTopic("held", []int32{leader, controller, last})}}).RequestWith(t.Context(), client)
 	must(err)
 	must(kerr.ErrorForCode(created.Topics[0].ErrorCode))
 	produce := func() { must(client.ProduceSync(t.Context(), kgo.StringRecord("x")).FirstErr()) }

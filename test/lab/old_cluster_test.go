@@ -30,10 +30,7 @@ import (
 // defaultsOf asks a release's own JARs for each broker config and its default.
 func defaultsOf(t *testing.T, version string) map[string]string {
 	t.Helper()
-	java, err := lab.FindJava(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	java := findJava(t)
 	libs := filepath.Join(jarsFor(t, lab.Options{Version: version}).Home, "libs", "*")
 	out, err := exec.CommandContext(t.Context(), java, "-cp", libs, "../../internal/kafka/configdef/testdata/Defaults.java").Output()
 	if err != nil {

@@ -24,9 +24,7 @@ func TestPlatform_Arm64PackageMigratesUnderEmulation(t *testing.T) {
 	c := startCluster(t, lab.Options{})
 	op := servedBy(t, emulated, c, "payments", c.MigrationsYAML(lab.YAMLOptions{Name: "payments", Soak: "5s", PollInterval: "1s", GoodPolls: 2, StepTimeout: "3m", CanaryInterval: "500ms"}))
 	op.drive(20*time.Minute, finished)
-	if canary := op.status().Canary; canary == nil || canary.Acked == 0 || canary.Lost > 0 {
-		t.Errorf("canary: %+v, want records and none lost", canary)
-	}
+	assertCanaryIntact(t, op.status())
 }
 
 func TestPlatform_MacOSBinariesBuild(t *testing.T) {

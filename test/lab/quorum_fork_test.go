@@ -47,11 +47,8 @@ func (k *kraft) clientAt(brokers []int32, opts ...kgo.Opt) *kgo.Client {
 }
 
 func (k *kraft) createAssigned(client *kgo.Client, name, minISR string, assignment [][]int32) {
-	topic := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: -1, ReplicationFactor: -1,
-		Configs: []kmsg.CreateTopicsRequestTopicConfig{{Name: "min.insync.replicas", Value: &minISR}}}
-	for i, replicas := range assignment {
-		topic.ReplicaAssignment = append(topic.ReplicaAssignment, kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: int32(i), Replicas: replicas})
-	}
+	topic := assignedTopic(name, assignment...)
+	topic.Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "min.insync.replicas", Value: &minISR}}
 	poll(k.ctx, k.t, "the topic "+name+" is created", func() bool {
 		resp, err := (&kmsg.CreateTopicsRequest{TimeoutMillis: 5000, Topics: []kmsg.CreateTopicsRequestTopic{topic}}).RequestWith(k.ctx, client.SeedBrokers()[0])
 		return err == nil && (resp.Topics[0].ErrorCode == 0 || resp.Topics[0].ErrorCode == kerr.TopicAlreadyExists.Code)

@@ -61,8 +61,7 @@ func (r *remedyLab) aclsInAnotherChroot() {
 	r.remedy("MIG324", "server.properties")
 	r.tool("kafka.admin.AclCommand", "--authorizer-properties", "zookeeper.connect="+r.c.ZooKeeperConnect(), "--add", "--allow-principal", "User:alice", "--topic", "moved")
 	for _, id := range r.c.BrokerIDs() {
-		r.restart(id, func() { r.edit(r.c.PropertiesPath(id), aclChrootLine(r.c), "") })
-		r.awaitFullISRs()
+		r.restartWith(id, aclChrootLine(r.c), "")
 		r.isGuarded("moved")
 	}
 }

@@ -67,7 +67,7 @@ func (r *remedyLab) disabledDeletion() {
 		r.t.Errorf("the marker remains (%v)", err)
 	}
 	r.awaitFullISRs()
-	r.restart(id, func() { r.edit(file, line, "") })
+	r.restartWith(id, line, "")
 }
 
 func (r *remedyLab) failedDisk() {

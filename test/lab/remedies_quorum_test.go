@@ -2,7 +2,6 @@ package lab_test
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -12,6 +11,7 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse/lab"
+	"migrator/test/testcmd"
 )
 
 // MIG311: an operator has started the controllers by hand, without the migration flag.
@@ -57,14 +57,6 @@ func metadataQuorumTool(t *testing.T, args ...string) string {
 	t.Helper()
 	libs := filepath.Join(installation(t, lab.DefaultVersion).Home, "libs")
 	runScript(t, `mvn -q -B dependency:copy -Dartifact="org.apache.kafka:kafka-tools:$1" -DoutputDirectory="$2"`, lab.DefaultVersion, libs)
-	java, err := lab.FindJava(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
 	args = append([]string{"-cp", filepath.Join(libs, "*"), "org.apache.kafka.tools.MetadataQuorumCommand"}, args...)
-	out, err := exec.CommandContext(t.Context(), java, args...).CombinedOutput()
-	if err != nil {
-		t.Fatalf("kafka-metadata-quorum.sh: %v\n%s", err, out)
-	}
-	return string(out)
+	return testcmd.Run(t, findJava(t), args...)
 }

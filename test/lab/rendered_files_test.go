@@ -129,10 +129,7 @@ func validateWithKafka(t *testing.T, files []string) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	java, err := lab.FindJava(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	java := findJava(t)
 	cmd := exec.CommandContext(t.Context(), java, append([]string{"-cp", filepath.Join(jars.Home, "libs", "*"), "testdata/TakesConfig.java"}, files...)...)
 	output, err := cmd.Output()
 	if err != nil {

@@ -82,9 +82,7 @@ func TestRevertFromHybridAfterElectionsWhileTheServiceIsKilled(t *testing.T) {
 	if op.kills < 10 {
 		t.Errorf("the service was killed %d times only, want ten", op.kills)
 	}
-	if s := op.status(); s.Canary == nil || s.Canary.Lost != 0 || s.Canary.Acked == 0 {
-		t.Errorf("canary %+v, want records and none lost", s.Canary)
-	}
+	assertCanaryIntact(t, op.status())
 	for id, n := range op.starts(c.BrokerIDs()) {
 		want := 2 // into migration mode, and back
 		if slices.Contains(touched, id) {

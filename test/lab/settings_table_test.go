@@ -26,10 +26,7 @@ func checkConfigTable(t *testing.T, version, ours string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	java, err := lab.FindJava(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	java := findJava(t)
 	output, err := exec.CommandContext(t.Context(), java, "-cp", filepath.Join(jars.Home, "libs", "*"), "../../internal/kafka/configdef/testdata/Settings.java").Output()
 	if err != nil {
 		t.Fatalf("%v: %s", err, output)

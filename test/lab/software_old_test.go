@@ -30,10 +30,7 @@ func linkJava(t *testing.T, major string) javaLink {
 // use selects Java 8 or 11, or the lab's own Java if major is empty.
 func (l javaLink) use(t *testing.T, major string) {
 	t.Helper()
-	java, err := lab.FindJava(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	java := findJava(t)
 	if major != "" {
 		home, err := filepath.Abs("../../.lab/java-" + major)
 		if err != nil {

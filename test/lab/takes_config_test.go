@@ -23,10 +23,7 @@ func TestKafkaTakesEveryRenderedFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	java, err := lab.FindJava(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	java := findJava(t)
 	names, files := renderedOriginals(t)
 	secureNames, secureFiles := renderedSecured(t)
 	names, files = append(names, secureNames...), append(files, secureFiles...)

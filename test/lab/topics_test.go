@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // awaitNewTopics is for producers with a short MetadataMinAge. They use up the default
@@ -35,4 +36,13 @@ func makeTopic(ctx context.Context, t *testing.T, admin *kadm.Client, partitions
 		}
 		return err == nil
 	})
+}
+
+// assignedTopic describes a new topic by the replicas of each partition.
+func assignedTopic(name string, assignment ...[]int32) kmsg.CreateTopicsRequestTopic {
+	topic := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: -1, ReplicationFactor: -1}
+	for i, replicas := range assignment {
+		topic.ReplicaAssignment = append(topic.ReplicaAssignment, kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: int32(i), Replicas: replicas})
+	}
+	return topic
 }
