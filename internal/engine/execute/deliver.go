@@ -5,11 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"slices"
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
 	"migrator/internal/remote/deliver"
 )
@@ -54,9 +52,7 @@ func (q *Quorum) deliver(ctx context.Context, m member, after []byte) error {
 // beginsRestart reports whether a stop is the first half of a planned restart. An emergency stop or a
 // permanent one must not depend on whether the node could start again.
 func beginsRestart(t Task, n config.Node) bool {
-	return canWait(t) && slices.ContainsFunc(t.Step.Actions, func(a plan.Action) bool {
-		return a.Kind == plan.Start && a.Node != nil && *a.Node == n.ID
-	})
+	return canWait(t) && t.Step.Starts(n.ID)
 }
 
 // requireRestartable keeps a node running if its next start would be refused.

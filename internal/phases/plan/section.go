@@ -52,6 +52,11 @@ func (p Plan) WithSections() Plan {
 func (s Step) GatedOnce() bool { return s.Kind == StopControllers || s.Kind == Retire }
 
 // Stops reports whether the step stops the node.
-func (s Step) Stops(id int32) bool {
-	return slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Kind == Stop && a.Node != nil && *a.Node == id })
+func (s Step) Stops(id int32) bool { return s.hasAction(Stop, id) }
+
+// Starts reports whether the step starts the node.
+func (s Step) Starts(id int32) bool { return s.hasAction(Start, id) }
+
+func (s Step) hasAction(kind ActionKind, id int32) bool {
+	return slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Kind == kind && a.Node != nil && *a.Node == id })
 }
