@@ -199,6 +199,7 @@ func TestPermit_IsTakenBackBeforeItsEffect(t *testing.T) {
 	}{
 		"it expires":       {time.Minute, func(s *scheduling, id int32) { s.c.Crash(id%3+1, true) }},
 		"a pause":          {4 * time.Second, func(s *scheduling, _ int32) { s.do(orchestrate.Pause) }},
+		"a shutdown":       {4 * time.Second, func(s *scheduling, _ int32) { s.m.Drain() }},
 		"a file is edited": {4 * time.Second, func(s *scheduling, _ int32) { s.c.Edit(3001) }},
 	} {
 		t.Run(name, func(t *testing.T) {
