@@ -34,7 +34,7 @@ func sampled() int {
 	if isNightly() {
 		return 1
 	}
-	return 40
+	return 100
 }
 
 type world struct {

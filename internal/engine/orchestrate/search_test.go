@@ -22,7 +22,7 @@ func searchFilter() string { return os.Getenv("SEARCH") }
 
 // sampleRate is the number of cases of which one runs.
 func sampleRate(t *testing.T) uint32 {
-	rate := 150
+	rate := 600
 	if isNightly() || searchFilter() != "" {
 		rate = 1
 	}
@@ -170,7 +170,7 @@ func (y *tally) explore(t *testing.T, single searchCase, sequels [][]event, rate
 
 func TestSearch_LongSequencesBySeed(t *testing.T) {
 	skipLong(t)
-	y, seeds := newTally(t), 3
+	y, seeds := newTally(t), 1
 	if isNightly() {
 		seeds = 60
 	}
