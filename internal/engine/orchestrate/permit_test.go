@@ -2,14 +2,18 @@ package orchestrate_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
@@ -215,6 +219,52 @@ func TestPermit_IsTakenBackBeforeItsEffect(t *testing.T) {
 			})
 		})
 	}
+}
+
+// losingLock is lost while it is being confirmed for a stop.
+type losingLock struct {
+	unconfirmedLock
+	stopping atomic.Bool
+}
+
+func (l *losingLock) Confirm(ctx context.Context) error {
+	if !l.stopping.Load() {
+		return nil
+	}
+	return cmp.Or(l.cause, sleep.For(ctx, 4*time.Second)) // a late success
+}
+
+func (l *losingLock) Renew(ctx context.Context) (facts.Fact[facts.Driver], facts.Fact[bool]) {
+	holder, writable := l.unconfirmedLock.Renew(ctx)
+	if l.stopping.Load() && l.cause == nil {
+		holder = facts.Known(facts.Driver{Owner: "ops-1 pid 7"}, "test", time.Now())
+	}
+	return holder, writable
+}
+
+func TestPermit_NeedsTheLockUntilItsEffect(t *testing.T) {
+	t.Parallel()
+	lose := func(cause error) func(*fork) {
+		return func(f *fork) {
+			f.end()
+			lock := &losingLock{unconfirmedLock: unconfirmedLock{cause}}
+			journal := &book{Store: f.store, when: afterEntry, dies: func(_ uint64, _ string, b record.Body) bool {
+				lock.stopping.CompareAndSwap(false, b.Intent != nil && b.Intent.Action == "stop-1")
+				return false
+			}}
+			f.run = open(f.t, f.cfg, f.c, journal, func(d *orchestrate.Deps) { d.Lock = lock })
+			starts := f.c.Starts()[1]
+			f.approve("ann", time.Time{})
+			f.expect("the stop", func(status.Status) bool { return lock.stopping.Load() })
+			if time.Sleep(time.Minute); !f.c.Serves(1) || f.c.Starts()[1] != starts {
+				f.t.Error("broker 1 was stopped")
+			}
+		}
+	}
+	worldAt(t, "load").forkEach(t, map[string]func(*fork){
+		"ZooKeeper stops responding": lose(context.DeadlineExceeded),
+		"another service holds it":   lose(nil),
+	})
 }
 
 func TestDrill_WaitsWhileABrokerIsDown(t *testing.T) {

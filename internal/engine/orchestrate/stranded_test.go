@@ -114,6 +114,18 @@ func TestReturningBroker_GetsANodePlanOnTheWayForward(t *testing.T) {
 	worldAt(t, "hybrid").forkEach(t, tests, "thaw")
 }
 
+func TestReturningBroker_CancelsAScheduledFinalize(t *testing.T) {
+	t.Parallel()
+	worldAt(t, "hybrid").fork(t, func(f *fork) {
+		f.c.Evacuate(4)
+		f.node("remove", 4)
+		f.reach(isOffered("finalize"))
+		f.approve("ann", time.Now().Add(time.Hour))
+		f.c.Repair(4)
+		f.expect("the cancellation", func(s status.Status) bool { return s.Canceled != nil })
+	})
+}
+
 func TestReturningBroker_OnAnOldVersionHoldsThePlanProtocol(t *testing.T) {
 	t.Parallel()
 	o := simcluster.Options{Seed: 1, Brokers: 4, Hooks: true, From: "3.7.2", Route: config.Documented}

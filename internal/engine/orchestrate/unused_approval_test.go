@@ -149,6 +149,17 @@ func TestUncommittedFinalize_IsTreatedLikeAScheduledPlan(t *testing.T) {
 	}, "freeze date", "withdraw", "strict soak policy", "a broker is declared lost", "approval during an outage")
 }
 
+func TestUnusedApproval_EndsWhenAnotherDrillIsRequired(t *testing.T) {
+	t.Parallel()
+	worldAt(t, "dual-write").fork(t, func(f *fork) {
+		f.restart(func(m *config.Migration) { m.Drill.Kinds = []string{"clean"} })
+		f.reach(isOffered("finalize"))
+		f.approve("ann", time.Now().Add(time.Hour))
+		f.restart(func(m *config.Migration) { m.Drill.Kinds = []string{"clean", "crash"} })
+		f.expect("the cancellation", func(s status.Status) bool { return s.Canceled != nil })
+	})
+}
+
 func TestCancellation_ContinuesAfterACrash(t *testing.T) {
 	t.Parallel()
 	crashAfter := func(last record.Kind) func(*fork) {
