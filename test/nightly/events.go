@@ -68,7 +68,7 @@ func (r *report) add(e event) {
 		r.aborted = r.aborted || !r.completed[e.Package] || !r.explained[e.Package]
 	case e.Action == "fail":
 		r.failed[e.Test], r.explained[e.Package] = true, true
-	case e.Action == "pass":
+	case e.Test != "" && e.Action == "pass":
 		r.passed[e.Test] = true
 	}
 }

@@ -38,7 +38,9 @@ func main() {
 	case *list:
 		err = r.list(states, sel)
 	case *release:
-		err = publish(r.root, states)
+		if err = publish(r.root, states); err == nil {
+			err = r.list(states, selection{}) // it shows the passes that preceded a later fix
+		}
 	default:
 		err = r.runAll(ctx, states, sel)
 	}

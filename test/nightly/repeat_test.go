@@ -56,6 +56,7 @@ func TestRun_RepeatsOnlyTheFailedTest(t *testing.T) {
 		"listed":           {listedTests, "once", "TestA TestB TestC TestB", "TestB"},
 		"command":          {testCommand, "once", "TestA TestB TestC TestB", "TestB"},
 		"panic in command": {testCommand, "panic", "TestA TestB", ""},
+		"no test matches":  {strings.Replace(testCommand, "./p", "-run Gone ./p", 1), "", "", ""},
 		"data race":        {testCommand, "WARNING: DATA RACE", "TestA TestB TestC", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -86,4 +87,8 @@ func TestFailed_CompletesTheEarlierRunAfterAFix(t *testing.T) {
 		t.Errorf("recorded %+v, want a pass of %s", s.result, tested)
 	}
 	c.passes(selection{failed: true}, "")
+	c.git("checkout", "-q", tested)
+	if c.states()[0].outdated == "" {
+		t.Error("the commit without the fix counts as passed")
+	}
 }

@@ -27,6 +27,8 @@ type measurement struct {
 	CPUSeconds int    `json:"cpu_seconds,omitzero"`
 	// Definition identifies what the suite consisted of, so that an added test makes the pass outdated.
 	Definition string `json:"definition,omitzero"`
+	// Fix is the later commit on which the tests that had failed on Commit were repeated.
+	Fix string `json:"fix,omitzero"`
 	// Flaky lists the tests that failed, and then passed on the same commit.
 	Flaky []string `json:"flaky,omitempty"`
 }

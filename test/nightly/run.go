@@ -39,6 +39,8 @@ func (r runner) run(ctx context.Context, s state) (summary string, passed bool) 
 		}
 		if r.isAt(m.Commit) {
 			o.flaky = lists.Without(s.only, o.failed)
+		} else {
+			m.Fix = commit
 		}
 	}
 	m.Flaky = slices.Concat(m.Flaky, o.flaky)
@@ -47,7 +49,7 @@ func (r runner) run(ctx context.Context, s state) (summary string, passed bool) 
 	case ctx.Err() != nil:
 		return fmt.Sprintf("interrupted after %s", took), false
 	case !clean || !r.isAt(commit):
-		return summary + "; not recorded, because it did not run on a commit", o.err == nil
+		return summary + "; not recorded, because `git status` showed changes, or HEAD moved", o.err == nil
 	}
 	at := ended.UTC().Truncate(time.Second)
 	unsaved := updateResult(r.root, s.Name, func(last *result) {
@@ -127,8 +129,13 @@ func (r runner) attempt(ctx context.Context, s suite, tests []string) outcome {
 	seen, unread := follow(events, r.out)
 	err = errors.Join(cmd.Wait(), unread)
 	failed := seen.notPassed(tests)
-	if len(failed) > 0 {
+	switch {
+	case len(failed) > 0:
 		err = fmt.Errorf("did not pass: %s", strings.Join(failed, ", "))
+	case seen.aborted:
+		err = errors.New("a package did not build, panicked, timed out or failed outside its tests")
+	case err == nil && strings.Contains(s.Run, `"$@"`) && len(seen.passed) == 0:
+		err = errors.New("its command ran no test")
 	}
 	return outcome{err: err, cpu: cpuTime(cmd), failed: failed, raced: seen.raced}
 }

@@ -3,11 +3,13 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -66,9 +68,12 @@ func (c checkout) git(args ...string) {
 	}
 }
 
+// commits gives each commit its own date.
+var commits atomic.Int64
+
 func (c checkout) commit() {
 	c.git("add", "-A")
-	c.git("commit", "-qm", "change")
+	c.git("commit", "-qm", "change", fmt.Sprint("--date=", 1_700_000_000+commits.Add(1)))
 }
 
 func (c checkout) states() []state {
@@ -227,6 +232,9 @@ func TestLoad_RejectsBadInput(t *testing.T) {
 		if err := c.runs(sel, ""); err == nil || !strings.Contains(err.Error(), "delta") {
 			t.Errorf("%+v: %v", sel, err)
 		}
+	}
+	if err := c.runs(selection{since: "HEAD"}, ""); err == nil {
+		t.Error("an empty change was accepted")
 	}
 	for _, edit := range []struct{ from, to, named string }{
 		{"covers: [c]", "covers: [gone]", "gone"},

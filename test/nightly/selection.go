@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -40,7 +41,7 @@ func (sel selection) choose(root string, states []state) ([]state, error) {
 		case hasChange && s.firstAffecting(root, changed) == "":
 		case sel.affected && !s.isDue(), sel.budget > 0 && s.unchanged, sel.failed && s.Failed.IsZero():
 		default:
-			if sel.failed && s.FailedRun.Definition == s.fingerprint() {
+			if sel.failed && s.FailedRun.Definition == s.fingerprint() && hasCommit(root, "HEAD", cmp.Or(s.FailedRun.Fix, s.FailedRun.Commit)) {
 				s.only = s.FailedTests
 			}
 			chosen = append(chosen, s)
@@ -75,14 +76,17 @@ func (sel selection) named(states []state) (chosen []state, err error) {
 func (sel selection) change(root string) (base string, files []string, err error) {
 	if sel.since != "" {
 		if base, err = git(root, "merge-base", "--end-of-options", sel.since, "HEAD"); err != nil {
-			return "", nil, fmt.Errorf("SINCE must name the commit or branch on which your change is based: %w", err)
+			return "", nil, fmt.Errorf("SINCE must name the commit or branch on which your change is based, and a shallow clone needs `git fetch --unshallow`: %w", err)
 		}
 		if files, err = changedSince(root, base); err != nil {
 			return "", nil, err
 		}
+		if len(files) == 0 {
+			return "", nil, fmt.Errorf("nothing has changed since %s; set SINCE to the commit before your change", sel.since)
+		}
 	}
 	for _, path := range sel.files {
-		found, err := git(root, "ls-files", "--cached", "--others", "--exclude-standard", "-z", "--", path)
+		found, err := git(root, "ls-files", "--cached", "--others", "--exclude-standard", "-z", "--", strings.TrimSuffix(path, "/..."))
 		if err != nil || found == "" {
 			return "", nil, errors.Join(fmt.Errorf("FILES: %q is not in the repository; give a path from its root", path), err)
 		}
@@ -98,11 +102,8 @@ func (s state) isDue() bool {
 // passedAfter reports whether the suite passed on a commit between base and HEAD that already had
 // a part of the change that affects it.
 func (s state) passedAfter(root, base string) bool {
-	if s.whyUnproven() != "" || s.newVersion {
-		return false
-	}
-	commits, err := git(root, "rev-list", base+"..HEAD")
-	if err != nil || !slices.Contains(strings.Fields(commits), s.Commit) {
+	inChange := hasCommit(root, "HEAD", s.Commit) && !hasCommit(root, base, s.Commit)
+	if s.whyUnproven() != "" || s.newVersion || !inChange {
 		return false
 	}
 	tested, err := git(root, "diff", "--name-only", "--no-renames", "-z", base+"..."+s.Commit, "--")

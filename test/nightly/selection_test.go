@@ -17,6 +17,7 @@ func TestSince_RunsEachAffectedSuiteOnceForAChange(t *testing.T) {
 	c.passes(change, "alpha") // the others have never passed, but this change does not affect them
 	c.passes(selection{groups: []string{"three"}}, "gamma")
 
+	c.git("commit", "-q", "--amend", "-m", "reworded")
 	c.write("a/x.go", "package z\n")
 	c.write("c/x.go", "package z\n")
 	c.commit()

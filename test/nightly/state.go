@@ -20,6 +20,8 @@ type state struct {
 	unchanged bool
 	// newVersion: releaseFile has changed since its last pass, or that is unknown.
 	newVersion bool
+	// lacksFix: its last pass needed a commit that this branch does not have.
+	lacksFix bool
 	// only limits the next run to these tests.
 	only []string
 }
@@ -69,12 +71,14 @@ func (s state) whyUnproven() string {
 		return "it has no recorded pass"
 	case s.Definition != s.fingerprint():
 		return "its tests have changed"
+	case s.lacksFix:
+		return "the fix of its last failure is not on this branch"
 	}
 	return ""
 }
 
 func stateOf(root string, s suite, r result) state {
-	st := state{suite: s, result: r}
+	st := state{suite: s, result: r, lacksFix: r.Fix != "" && !hasCommit(root, "HEAD", r.Fix)}
 	changed, err := changedSince(root, r.Commit)
 	st.newVersion = err != nil || slices.Contains(changed, releaseFile)
 	switch file := s.firstAffecting(root, changed); {
@@ -88,6 +92,19 @@ func stateOf(root string, s suite, r result) state {
 		st.unchanged = len(changed) == 0
 	}
 	return st
+}
+
+// hasCommit reports whether tip contains the commit, or its amended or rebased form, which keeps
+// the author and the date.
+func hasCommit(root, tip, commit string) bool {
+	const format = "--format=%at %ae"
+	missing, err := git(root, "log", format, "--end-of-options", tip+".."+commit)
+	if err != nil || missing == "" {
+		return err == nil
+	}
+	newest, _, _ := strings.Cut(missing, "\n")
+	rewritten, err := git(root, "log", format, "--end-of-options", commit+".."+tip)
+	return err == nil && slices.Contains(strings.Split(rewritten, "\n"), newest)
 }
 
 // changedSince lists the files of the working tree that differ from a commit, apart from the results.

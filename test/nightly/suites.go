@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -87,8 +88,10 @@ func (s suite) affectedBy(root, file string) bool {
 		return file == releaseFile || s.group.covers(file)
 	}
 	// Suites share a package. A file belongs to those whose tests it has, and a helper to all.
-	tests := testsIn(filepath.Join(root, file))
-	return len(tests) == 0 || slices.ContainsFunc(s.Tests, func(name string) bool { return tests[name] != "" })
+	text, _ := os.ReadFile(filepath.Join(root, file)) // a deleted file has no tests
+	declares := func(prefix string) bool { return bytes.Contains(text, []byte("func "+prefix)) }
+	isHelper := !declares("Test") || declares("TestMain(")
+	return isHelper || slices.ContainsFunc(s.Tests, func(name string) bool { return declares(name + "(") })
 }
 
 // firstAffecting returns the first of the files that affects the suite, or "".
@@ -97,16 +100,4 @@ func (s suite) firstAffecting(root string, files []string) string {
 		return files[i]
 	}
 	return ""
-}
-
-var testFunc = regexp.MustCompile(`(?ms)^func (Test\w+)\(t \*testing\.T\) \{\n(.*?)^\}`)
-
-// testsIn returns the bodies of a file's tests by name. A deleted file has none.
-func testsIn(file string) map[string]string {
-	text, _ := os.ReadFile(file)
-	tests := map[string]string{}
-	for _, m := range testFunc.FindAllStringSubmatch(string(text), -1) {
-		tests[m[1]] = m[2]
-	}
-	return tests
 }

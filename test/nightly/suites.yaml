@@ -120,6 +120,7 @@ groups:
       - internal/phases/handover
       - internal/preflight/*/container*
       - internal/preflight/draft/pods.go
+      - internal/preflight/findings/entrypoints.go
       - internal/remote/deliver
       - internal/remote/kube
       - internal/remote/pod.go
@@ -130,7 +131,7 @@ groups:
   - name: packages
     tier: release
     suites: [packages, package-upgrade, platforms, install, examples]
-    covers: [deploy/package, Containerfile, Makefile, .github/workflows, docs/ci, internal/base/buildinfo, internal/server/serving, test/ci, test/testcmd]
+    covers: [deploy/package, Containerfile, Makefile, .github/workflows, docs/ci, internal/base/buildinfo, internal/server/serving, internal/*/*/*_darwin.go, test/ci, test/testcmd]
 
   - name: size
     tier: release

@@ -134,3 +134,15 @@ func TestSuites_AreInTheManualAndHaveValidResults(t *testing.T) {
 		t.Errorf("%s has a result of the unknown suite %s", releasedResults, name)
 	}
 }
+
+var testFunc = regexp.MustCompile(`(?ms)^func (Test\w+)\(t \*testing\.T\) \{\n(.*?)^\}`)
+
+// testsIn returns the bodies of a file's tests by name.
+func testsIn(file string) map[string]string {
+	text, _ := os.ReadFile(file)
+	tests := map[string]string{}
+	for _, m := range testFunc.FindAllStringSubmatch(string(text), -1) {
+		tests[m[1]] = m[2]
+	}
+	return tests
+}
