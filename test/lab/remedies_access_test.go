@@ -26,6 +26,7 @@ func TestRemedies_ForCredentialsAndACLsDoNoHarm(t *testing.T) {
 	checkRemedies(t, currentKafka, o, []remedyCase{
 		{"MIG324", (*remedyLab).aclsInAnotherChroot},
 		{"MIG261", (*remedyLab).invalidACL},
+		{"MIG337", (*remedyLab).missingPermissions},
 		{"MIG262", (*remedyLab).ignoredACLs},
 		{"MIG253 MIG254", (*remedyLab).brokenCredentials},
 		{"MIG238", (*remedyLab).unencryptedPasswords},
@@ -76,6 +77,22 @@ func (r *remedyLab) invalidACL() {
 	r.allow("edited", "bob")
 	r.awaitAccess("bob", "edited", nil)
 	r.isGuarded("edited")
+}
+
+// Earlier cases have left topics with ACLs, which migrator's new user cannot see.
+func (r *remedyLab) missingPermissions() {
+	r.setPassword("migrator")
+	r.records.create(r.ctx, r.t, "open", 3)
+	address := regexp.MustCompile(`SASL_PLAINTEXT://(\S+)`).FindStringSubmatch(r.read(r.c.PropertiesPath(1)))[1]
+	login := fmt.Sprintf("bootstrap: [%q]\n      sasl: {mechanism: SCRAM-SHA-256, user: migrator, password: {file: %q}}", address, secretFile(r.t, "migrator"))
+	r.config = writeFile(r.t, regexp.MustCompile(`bootstrap: .*`).ReplaceAllLiteralString(r.read(r.config), login))
+	for range 2 { // Describe and DescribeConfigs
+		_, args, _ := strings.Cut(r.remedy("MIG337", "*"), "ADMIN.properties")
+		r.tool("kafka.admin.AclCommand", append([]string{"--bootstrap-server", r.c.Bootstrap()[0]}, strings.Fields(strings.ReplaceAll(args, "'", ""))...)...)
+	}
+	r.awaitAccess("migrator", "moved", nil)
+	r.awaitAccess("mallory", "open", nil)
+	r.isGuarded("moved")
 }
 
 func (r *remedyLab) ignoredACLs() {

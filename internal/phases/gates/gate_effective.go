@@ -29,7 +29,7 @@ var settingsKnownGate = availability(SettingsKnown, "MIG147", "The effective con
 // unreachable broker passes: it has no configs to compare, and the restart may fix it.
 func judgeSettingsKnown(l *look) {
 	l.todo = advice{"Without them, migrator cannot verify that the restart loses no config.",
-		"Grant its user Describe and DescribeConfigs on the cluster. If that is not possible, override this gate to continue without the comparison."}
+		"If Kafka denies the request, grant migrator's user Describe and DescribeConfigs on the cluster. If that is not possible, override this gate to continue without the comparison."}
 	if !l.needStep() {
 		return
 	}

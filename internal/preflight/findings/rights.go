@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/sanitize"
+	"migrator/internal/base/shellquote"
 	"migrator/internal/phases/gates"
 )
 
@@ -57,9 +59,9 @@ func checkMissingRights(l *look) {
 	for _, r := range rights(l.s.Migration.Canary.Topic) {
 		where := fmt.Sprintf("%s %s", strings.ToLower(r.kind), r.name)
 		if !rules.allow(us, r, open) {
-			l.found(where, fmt.Sprintf("%s is not allowed to %s (%s)", us, r.operation, r.what), "Run "+r.command(us))
+			l.found(where, fmt.Sprintf("%s is not allowed to %s (%s)", us, r.operation, r.what), "Run "+r.command(us, r.name))
 		} else if closed := l.closedTopics(rules, us, r, open); len(closed) > 0 {
-			l.found(where, fmt.Sprintf("%s is not allowed to %s %s, which have their own ACLs (%s)", us, r.operation, some(closed), r.what), "Remove any ACLs that deny it, and run "+r.command(us))
+			l.found(where, fmt.Sprintf("%s is not allowed to %s %s, which have their own ACLs (%s)", us, r.operation, some(closed), r.what), grantOnTopics(us, r, closed))
 		}
 	}
 }
@@ -95,12 +97,28 @@ func (s stored) special(topic string) bool {
 }
 
 // command is what gives the right.
-func (r right) command(us string) string {
-	resource := "--cluster"
+func (r right) command(us string, topics ...string) string {
+	resource := " --cluster"
 	if r.kind == "Topic" {
-		resource = "--topic '" + r.name + "'"
+		resource = ""
+		for _, topic := range topics {
+			resource += " --topic " + shellquote.Strict([]string{sanitize.Line(topic)})
+		}
 	}
-	return fmt.Sprintf("kafka-acls.sh --bootstrap-server HOST:PORT --command-config ADMIN.properties --add --allow-principal '%s' --operation %s %s", us, r.operation, resource)
+	return fmt.Sprintf("kafka-acls.sh --bootstrap-server HOST:PORT --command-config ADMIN.properties --add --allow-principal %s --operation %s%s", shellquote.Strict([]string{us}), r.operation, resource)
+}
+
+const maxTopicsPerCommand = 100
+
+// grantOnTopics names only topics that already have ACLs. With allow.everyone.if.no.acl.found, the
+// first ACL that matches a topic denies everyone else.
+func grantOnTopics(us string, r right, topics []string) string {
+	fix := "Do not add an ACL for all topics, because it would deny other clients the topics that are open without ACLs. "
+	if len(topics) > maxTopicsPerCommand {
+		fix += fmt.Sprintf("This command has %d of %d topics: run preflight again for the next ones, or add the principal to the brokers' super.users. ", maxTopicsPerCommand, len(topics))
+		topics = topics[:maxTopicsPerCommand]
+	}
+	return fix + "Remove any ACLs that deny migrator only after you have run " + r.command(us, topics...)
 }
 
 // stored is the rules by resource: "Topic:literal:orders".

@@ -16,7 +16,7 @@ import (
 
 const protocolVersion = "inter.broker.protocol.version"
 
-const describable = "Grant migrator's user DescribeConfigs on the cluster, and check that the addresses in kafka.bootstrap are reachable."
+const describable = "Check that the addresses in kafka.bootstrap are reachable. Only if Kafka denies the request, grant migrator's user DescribeConfigs on the cluster."
 
 // brokerNodes are the inventory's brokers.
 func (l *look) brokerNodes() []config.Node {
@@ -146,7 +146,7 @@ var offlineFolders = row{Row{Code: "MIG274", Severity: Block, Kind: gates.Safety
 // checkOfflineFolders: in migration mode one failed folder stops the whole broker.
 func checkOfflineFolders(l *look) {
 	for _, n := range l.brokerNodes() {
-		dirs, ok := need(l, n.Name()+"'s log directories", l.s.LogDirs[n.ID], "Grant migrator's user Describe on the cluster, and check that the addresses in kafka.bootstrap are reachable.")
+		dirs, ok := need(l, n.Name()+"'s log directories", l.s.LogDirs[n.ID], "Check that the addresses in kafka.bootstrap are reachable. Only if Kafka denies the request, grant migrator's user Describe on the cluster.")
 		if !ok {
 			continue
 		}
