@@ -168,13 +168,16 @@ func judgeControllersReg(l *look) {
 	l.pass("%s registered as ready to migrate", humanize.Count(len(controllers), "controller", "controllers"))
 }
 
+// provisionAgain discards the quorum, so only a committed record of its log may lead to this advice.
+const provisionAgain = "stop the controllers, move their log directories away, delete /migration, and provision them again"
+
 const MetadataVersion = "metadata-version"
 
 var metadataVersionGate = safety(MetadataVersion, "MIG123", "The finalized metadata.version matches the brokers' inter.broker.protocol.version.",
 	"The controllers' metadata.version does not match the brokers.", judgeMetadataVersion)
 
 func judgeMetadataVersion(l *look) {
-	l.todo = advice{action: "Brokers can register only if the finalized metadata.version equals their inter.broker.protocol.version. No metadata has been migrated yet: stop the controllers, move their log directories away, delete /migration, and provision them again with the correct version."}
+	l.todo = advice{action: "Brokers can register only if the finalized metadata.version equals their inter.broker.protocol.version. A new controller needs a few seconds to report it. If this lasts, check the controllers' server logs."}
 	want := l.v.Settings.MetadataVersion
 	if want == nil {
 		l.unsure("the brokers' inter.broker.protocol.version")
@@ -186,6 +189,9 @@ func judgeMetadataVersion(l *look) {
 		case !found:
 			l.bad("", "the metadata log has no finalized metadata.version")
 		case have != *want:
+			if lg.Image.HasState && lg.Image.State == cluster.StatePreMigration {
+				l.todo = advice{action: "Brokers can register only if the finalized metadata.version equals their inter.broker.protocol.version. No metadata has been migrated yet: " + provisionAgain + " with the correct version."}
+			}
 			l.bad("", "metadata.version is finalized at level %d, but the brokers are at level %d", have, *want)
 		}
 	}
@@ -208,8 +214,11 @@ var preMigrationGate = safety(PreMigration, "MIG124", "ZkMigrationState is PRE_M
 	"The controllers are not ready to migrate the metadata.", judgePreMigration)
 
 func judgePreMigration(l *look) {
-	l.todo = advice{action: "The metadata migration can start only from PRE_MIGRATION. NONE means that a controller first started with migration disabled: stop the controllers, move their log directories away, delete /migration, and provision them again."}
+	l.todo = advice{action: "The metadata migration can start only from PRE_MIGRATION. A new quorum needs a few seconds to record it. If this lasts, check the controllers' server logs."}
 	if state, ok := l.state(); ok && state != cluster.StatePreMigration {
+		if state == cluster.StateNone {
+			l.todo = advice{action: "The metadata migration can start only from PRE_MIGRATION. NONE means that a controller first started with migration disabled: " + provisionAgain + "."}
+		}
 		l.bad("", "the state in the metadata log is %s", state)
 	}
 	l.lastLines(func(s cluster.MigrationState) bool { return s == cluster.StatePreMigration })

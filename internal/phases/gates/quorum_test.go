@@ -87,20 +87,20 @@ func TestTheQuorumAfterProvisioning(t *testing.T) {
 			edit: func(v *View) { v.Settings.MetadataVersion = ptr(int16(20)) }},
 		{name: "the brokers' version is not known", from: provisioned, gate: MetadataVersion, want: Unknown,
 			edit: func(v *View) { v.Settings.MetadataVersion = nil }},
-		{name: "a controller that reports none", from: provisioned, gate: MetadataVersion, want: Fail, says: "controller 3001 reports no",
+		{name: "a controller that reports none", from: provisioned, gate: MetadataVersion, want: Fail, says: "controller 3001 reports no", doing: "needs a few seconds",
 			edit: func(v *View) { setAt(v.Snapshot.API, 3001, func(a *facts.API) { a.MetadataVersion = nil }) }},
 		{name: "a controller that reports another", from: provisioned, gate: MetadataVersion, want: Fail, says: "controller 3001 reports metadata.version level 20",
 			edit: func(v *View) { setAt(v.Snapshot.API, 3001, func(a *facts.API) { a.MetadataVersion = ptr(int16(20)) }) }},
-		{name: "a log without a metadata.version", from: provisioned, gate: MetadataVersion, want: Fail, says: "has no",
+		{name: "a log without a metadata.version", from: provisioned, gate: MetadataVersion, want: Fail, says: "has no", doing: "needs a few seconds",
 			edit: func(v *View) { change(&v.Snapshot.Log, func(l *facts.Log) { l.Image.Features = nil }) }},
 
 		{name: "a controller first started without the flag", from: provisioned, gate: PreMigration, want: Fail, says: "metadata log is NONE", doing: "NONE means",
 			edit: func(v *View) { change(&v.Snapshot.Log, func(l *facts.Log) { l.Image.State = cluster.StateNone }) }},
-		{name: "a log without any state is no state", from: provisioned, gate: PreMigration, want: Fail, says: "contains no migration state",
+		{name: "a log without any state is no state", from: provisioned, gate: PreMigration, want: Fail, says: "contains no migration state", doing: "needs a few seconds",
 			edit: func(v *View) {
 				change(&v.Snapshot.Log, func(l *facts.Log) { l.Image.HasState, l.Image.State = false, "" })
 			}},
-		{name: "a controller's log line contradicts", from: provisioned, gate: PreMigration, want: Fail, says: "controller 3003 logged state NONE",
+		{name: "a controller's log line contradicts", from: provisioned, gate: PreMigration, want: Fail, says: "controller 3003 logged state NONE", doing: "needs a few seconds",
 			edit: func(v *View) {
 				v.Snapshot.Lines[3003] = known(facts.Lines{State: cluster.StateNone}, moment)
 			}},
