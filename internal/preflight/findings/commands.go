@@ -46,6 +46,9 @@ const (
 	Nameless  Obstacle = "nameless"  // its unit, service or container does not exist
 	Reserved  Obstacle = "reserved"  // systemd accepts it only from root
 	Doubtful  Obstacle = "doubtful"  // systemd accepts it only if a polkit rule for the unit allows it
+
+	NeedsTerminal Obstacle = "terminal"   // sudoers has requiretty
+	Unverified    Obstacle = "unverified" // sudo gave an answer that is not recognized
 )
 
 // Unusable describes a command that cannot run. Program is the program that the user cannot
@@ -67,7 +70,7 @@ type commandFault struct{ seen, fix string }
 func checkCommandsThatFail(l *look) {
 	nodes := map[commandFault][]config.Node{}
 	units := map[commandFault][]string{}
-	unchecked := map[string][]config.Node{}
+	unchecked, unverified := map[string][]config.Node{}, map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		if l.unreachable(n) {
 			continue
@@ -85,6 +88,11 @@ func checkCommandsThatFail(l *look) {
 			key := u.Key
 			if slices.ContainsFunc(processCommands(n.Commands), func(c Command) bool { return c.Key == key }) {
 				key = "commands." + key
+			}
+			if u.Why == Unverified {
+				cause := key + ": sudo did not confirm that it runs this command without a password"
+				unverified[cause] = append(unverified[cause], n)
+				continue
 			}
 			u.Key = ""
 			keys[u] = append(keys[u], key)
@@ -109,6 +117,7 @@ func checkCommandsThatFail(l *look) {
 		l.about(nodes[f]...).found(nodeNames(nodes[f]), seen, f.fix)
 	}
 	l.unsureOnNodes("the programs", unchecked, "Allow migrator to run sh on the node, which it uses to find them.")
+	l.unsureOnNodes("the sudo rules", unverified, "Allow exactly this command with NOPASSWD at the end of sudoers, and check that `sudo -n -l COMMAND` prints it.")
 }
 
 func (u Unusable) fault(keys string) commandFault {
@@ -117,6 +126,8 @@ func (u Unusable) fault(keys string) commandFault {
 		return commandFault{fmt.Sprintf("%s: %s exists, but migrator has no permission to run it", keys, u.Program), "Make it executable for the user in `access` (chmod +x), or specify a different program."}
 	case Forbidden:
 		return commandFault{fmt.Sprintf("%s: sudo requires a password for this command (%s)", keys, u.Program), "Allow exactly this command in sudoers, with NOPASSWD."}
+	case NeedsTerminal:
+		return commandFault{keys + ": sudo requires a terminal", "Add `Defaults:USER !requiretty` to sudoers, for the user in `access`."}
 	case Reserved:
 		return commandFault{fmt.Sprintf("%s: systemd accepts this command only from root, and migrator is not root on that host", keys), sudoRemedy}
 	case Nameless:

@@ -33,6 +33,8 @@ func TestCommands_ReportsUnusableCommands(t *testing.T) {
 		{"program missing on three nodes", programs, "MIG387", Found, "{Where:broker 1, broker 2, broker 3 Seen:commands.start, commands.stop: the program kafka-ctl"},
 		{"program without execute permission", withObstacle(Denied), "MIG387", Found, "has no permission to run it"},
 		{"program denied by sudo", withObstacle(Forbidden), "MIG387", Found, "NOPASSWD"},
+		{"requiretty", withObstacle(NeedsTerminal), "MIG387", Found, "!requiretty"},
+		{"unrecognized answer of sudo", withObstacle(Unverified), "MIG387", Unknown, "sudo did not confirm"},
 		{"units that only root can start", withObstacle(Reserved), "MIG387", Found, "systemd accepts this command only from root"},
 		{"unverifiable polkit rule does not block", withObstacle(Doubtful), "MIG387", Clear, ""},
 		{"unverifiable polkit rule causes a warning", withObstacle(Doubtful), "MIG369", Found, "broker 2"},

@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"migrator/internal/base/shellquote"
 	"migrator/internal/config"
@@ -23,11 +24,15 @@ const checkProgramsScript = `try() {
 }
 may() {
   case $(sudo -V 2>/dev/null </dev/null) in "Sudo version"*) ;; *) try sudo; return ;; esac
-  if said=$(LC_ALL=C sudo -n -l "$@" 2>&1 </dev/null); then echo ok; return; fi
+  if said=$(LC_ALL=C sudo -n -l "$@" 2>&1 </dev/null); then
+    if [ "$(id -u)" = 0 ]; then echo ok; return; fi
+    printf 'listed %s\n' "$(printf '%s\n' "$said" | tail -n 1)"; return
+  fi
   case $said in
+  *"must have a tty"*) echo terminal ;;
   *"command not found"*) echo absent ;;
   ""|*"password is required"*|*"may not run sudo"*) echo forbidden ;;
-  *) echo ok ;;
+  *) echo unverified ;;
   esac
 }
 `
@@ -64,17 +69,18 @@ named_compose() {
 // that their targets exist. It changes nothing on the node.
 func (l looker) commands(ctx context.Context) ([]findings.Unusable, error) {
 	var checks []findings.Unusable
+	var arguments [][]string
 	script := checkProgramsScript + checkPolkitScript + checkTargetsScript
 	addCheck := func(call string, argv []string, u findings.Unusable) {
 		script += call + " " + shellquote.Strict(argv) + "\n"
-		checks = append(checks, u)
+		checks, arguments = append(checks, u), append(arguments, argv)
 	}
 	for _, c := range findings.CommandsOf(l.node) {
 		if l.node.Access.IsPod() && strings.HasPrefix(c.Argv[0], "node-") {
 			continue // migrator implements this command itself
 		}
 		if path.Base(c.Argv[0]) == "sudo" && c.Key != "format" && len(c.Argv) > 1 { // the format command is not fully expanded yet
-			addCheck("may", c.Argv[1:], findings.Unusable{Key: c.Key, Program: sudoProgram(c)})
+			addCheck("may", listable(c.Argv[1:]), findings.Unusable{Key: c.Key, Program: sudoProgram(c)})
 			continue
 		}
 		addCheck("try", c.Argv[:1], findings.Unusable{Key: c.Key, Program: c.Argv[0]})
@@ -92,12 +98,16 @@ func (l looker) commands(ctx context.Context) ([]findings.Unusable, error) {
 	if err != nil {
 		return nil, err
 	}
-	lines := strings.Fields(text)
+	lines := strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' })
 	if len(lines) != len(checks)+1 || lines[len(checks)] != "end" {
 		return nil, errors.New("the node's shell did not report its programs")
 	}
+	rules := sync.OnceValue(func() sudoers { return l.readSudoers(ctx) })
 	for i := range checks {
 		checks[i].Why = findings.Obstacle(lines[i])
+		if command, listed := strings.CutPrefix(lines[i], "listed "); listed {
+			checks[i].Why = rules().obstacle(sudoUser(arguments[i]), command)
+		}
 	}
 	if slices.ContainsFunc(checks, func(u findings.Unusable) bool { return u.Key == "running" && isNotInPath(u) }) && l.wrapperHandlesRunning(ctx) {
 		checks = slices.DeleteFunc(checks, isNotInPath)

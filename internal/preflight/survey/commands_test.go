@@ -49,9 +49,11 @@ func TestCommands_QueriesSudoPermissions(t *testing.T) {
 	const sudo = `#!/bin/sh
 case "$*" in
 -V) echo "Sudo version 1.9.13p3" ;;
-"-n -l -n systemctl start kafka") echo /usr/bin/systemctl start kafka ;;
-"-n -l -n systemctl stop kafka") exit 1 ;;
+"-n -l systemctl start kafka") echo /usr/bin/systemctl start kafka ;;
+"-n -l systemctl stop kafka") exit 1 ;;
 "-n -l kafka-ctl running") echo "sudo: kafka-ctl: command not found" >&2; exit 1 ;;
+"-n -l systemctl enable kafka") echo "sudo: sorry, you must have a tty to run sudo" >&2; exit 1 ;;
+"-n -ll") printf 'User a may run the following commands on b:\n    RunAsUsers: root\n    Options: !authenticate\n' ;;
 *) echo "usage: sudo -h" >&2; exit 1 ;;
 esac
 `
@@ -60,9 +62,10 @@ esac
 	}
 	l := looker{machine: remote.NewWrapper([]string{"env", "PATH=" + dir + ":/usr/bin:/bin"}, nil), node: config.Node{Commands: config.Commands{
 		Start: []string{"sudo", "-n", "systemctl", "start", "kafka"}, Stop: []string{"sudo", "-n", "systemctl", "stop", "kafka"},
-		Running: []string{"sudo", "kafka-ctl", "running"}, Kill: []string{"sudo", "A=b", "kill"}}}}
+		Running: []string{"sudo", "kafka-ctl", "running"}, Kill: []string{"sudo", "A=b", "kill"}, Enable: []string{"sudo", "systemctl", "enable", "kafka"}}}}
 	got, err := l.commands(t.Context())
-	want := []findings.Unusable{{Key: "stop", Program: "sudo systemctl", Why: findings.Forbidden}, {Key: "running", Program: "sudo kafka-ctl", Why: findings.Absent}}
+	want := []findings.Unusable{{Key: "stop", Program: "sudo systemctl", Why: findings.Forbidden}, {Key: "running", Program: "sudo kafka-ctl", Why: findings.Absent},
+		{Key: "kill", Program: "sudo A=b", Why: findings.Unverified}, {Key: "enable", Program: "sudo systemctl", Why: findings.NeedsTerminal}}
 	if diff := cmp.Diff(want, got); err != nil || diff != "" {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
