@@ -17,13 +17,15 @@ type Manager struct {
 
 // Manager infers the manager from the start command. ok is false if the command uses no known
 // manager.
-func (n Node) Manager() (m Manager, ok bool) {
-	argv := n.Commands.Start
+func (n Node) Manager() (m Manager, ok bool) { return ManagerOfCommand(n.Commands.Start, "start") }
+
+// ManagerOfCommand infers the manager from a command that applies the action to one unit.
+func ManagerOfCommand(argv []string, action string) (m Manager, ok bool) {
 	at := slices.IndexFunc(argv, func(a string) bool { return ManagerKind(a) != "" })
 	if at < 0 {
 		return Manager{}, false
 	}
-	verb := slices.Index(argv[at:], "start")
+	verb := slices.Index(argv[at:], action)
 	if verb < 1 || slices.Contains(argv[at:at+verb], "compose") { // a Compose service name is not a container name
 		return Manager{}, false
 	}

@@ -15,6 +15,7 @@ func TestRemedies_ForLogDirectoriesDoNoHarm(t *testing.T) {
 		{"MIG358 a follower has another ID", (*remedyLab).staleFollower},
 		{"MIG358 every replica has another ID", (*remedyLab).inventedTopicID},
 		{"MIG358 no file and no assignment", (*remedyLab).leftoverDirectories},
+		{"MIG462", (*remedyLab).unknownDirectories},
 		{"MIG302 MIG304 MIG305 MIG307", (*remedyLab).brokenMetaProperties},
 	})
 }
@@ -93,4 +94,19 @@ func (r *remedyLab) brokenMetaProperties() {
 	}
 	r.remedy("MIG307", "meta.properties")
 	r.restart(3, func() { r.edit(meta(3), directoryID, "") })
+}
+
+func (r *remedyLab) unknownDirectories() {
+	for _, name := range []string{"backup", "lost+found", ".snapshot", "orders-0.old"} {
+		dir := filepath.Join(r.c.DataDir(3), name)
+		r.must(os.Mkdir(dir, 0o700))
+		r.remedy("MIG462", name)
+		r.must(r.c.Stop(r.ctx, "3"))
+		r.must(r.c.Start(r.ctx, "3"))
+		_, err := r.c.WaitLog(r.ctx, 3, "server.log", regexp.MustCompile(regexp.QuoteMeta(name)+"' is not in the form of topic-partition"))
+		r.must(err)
+		poll(r.ctx, r.t, "broker 3 exits", func() bool { running, err := r.c.Running(r.ctx, "3"); return err == nil && !running })
+		r.moveAway(dir)
+	}
+	r.restart(3, nil)
 }

@@ -7,7 +7,6 @@ import (
 	"io/fs"
 
 	"migrator/internal/config"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/remote"
 	"migrator/internal/remote/deliver"
 )
@@ -47,24 +46,4 @@ func (q *Quorum) deliver(ctx context.Context, m member, after []byte) error {
 		return err
 	}
 	return deliver.To(ctx, m.disk, m.Node, deliver.Change{Migration: q.Cluster.Name, ClusterID: q.Plan.ClusterID, Before: before, After: after})
-}
-
-// beginsRestart reports whether a stop is the first half of a planned restart. An emergency stop or a
-// permanent one must not depend on whether the node could start again.
-func beginsRestart(t Task, n config.Node) bool {
-	return canWait(t) && t.Step.Starts(n.ID)
-}
-
-// requireRestartable keeps a node running if its next start would be refused.
-func requireRestartable(ctx context.Context, node remote.Node, n config.Node) error {
-	if err := deliver.CheckRestart(ctx, node, n); err != nil {
-		return fmt.Errorf("%w: %w", ErrNotBegun, err)
-	}
-	if n.Role != cluster.Controller || n.Access.IsManual() {
-		return nil
-	}
-	if emptied, _ := readEmptied(ctx, node, n); emptied {
-		return fmt.Errorf("%w: %s could not be started again, because a log directory has no meta.properties: check its volumes and its log_dirs", ErrNotBegun, label(n))
-	}
-	return nil
 }

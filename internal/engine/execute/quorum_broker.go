@@ -44,6 +44,9 @@ func (q *Quorum) restartWithFile(ctx context.Context, m member, step recovery.St
 				return err
 			}
 		}
+		if err := requireLoadable(ctx, m.disk, m.Node); err != nil {
+			return err
+		}
 		err = q.whileStopped(ctx, m, q.restartChecks(brokers, m), func() error { return q.replaceFile(ctx, m, step) })
 	}
 	if err != nil {
@@ -155,7 +158,7 @@ func (q *Quorum) findHiddenTopics(ctx context.Context, brokers *kafkaread.Broker
 	}
 	hidden, _, err := brokers.Hidden(ctx, slices.Sorted(maps.Keys(image.Topics)))
 	if len(hidden) > 0 {
-		return recovery.Refuse("migrator is not authorized to see %d topics, such as %s, so it cannot verify that a restart is safe: grant it Describe and DescribeConfigs on all topics", len(hidden), sanitize.Line(hidden[0]))
+		return recovery.Refuse("migrator is not authorized to see %d topics, such as %s, so it cannot verify that a restart is safe: grant it Describe and DescribeConfigs on these topics", len(hidden), sanitize.Line(hidden[0]))
 	}
 	return err
 }

@@ -79,16 +79,21 @@ func checkData(ctx context.Context, p gates.StartPermit, node remote.Node, n con
 func readEmptied(ctx context.Context, node remote.Node, n config.Node) (bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, diskReadLimit)
 	defer cancel()
-	dirs := n.LogDirs
-	if len(dirs) == 0 {
-		file, err := node.ReadFile(ctx, n.Properties)
-		if err != nil {
-			return false, err
-		}
-		if dirs, err = configgen.LogDirs(file); err != nil {
-			return false, err
-		}
+	dirs, err := logDirsOf(ctx, node, n)
+	if err != nil {
+		return false, err
 	}
 	metas, err := noderead.MetaProperties(ctx, node, dirs)
 	return slices.ContainsFunc(metas, func(m noderead.Meta) bool { return !m.Exists }), err
+}
+
+func logDirsOf(ctx context.Context, node remote.Node, n config.Node) ([]string, error) {
+	if len(n.LogDirs) > 0 {
+		return n.LogDirs, nil
+	}
+	file, err := node.ReadFile(ctx, n.Properties)
+	if err != nil {
+		return nil, err
+	}
+	return configgen.LogDirs(file)
 }

@@ -112,3 +112,14 @@ func checkStrayFolders(l *look) {
 		}
 	})
 }
+
+var unloadableDirectories = row{Row{Code: "MIG462", Severity: Block, Kind: gates.Safety, Title: "A log directory contains a directory that is not a partition.",
+	Why: "The broker keeps running, but exits at its next start.", Reference: "Kafka 3.9 LogManager"}, checkUnloadableDirectories}
+
+func checkUnloadableDirectories(l *look) {
+	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
+		for _, name := range f.Unloadable {
+			l.about(n).found(n.Name()+" "+dir+"/"+name, "its name is not TOPIC-PARTITION", Remedy("MIG462"))
+		}
+	})
+}

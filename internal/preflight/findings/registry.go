@@ -59,7 +59,7 @@ func table() []row {
 		contradictoryListeners, interBrokerDisagrees, takenListenerNames, takenPorts, advertisedLocalhost, controlPlanes, boundToLoopback, refusedValues,
 		shorterSessions,
 		// in the layout
-		twoWaysToSayFolders, foldersTwice, severalFolders, sharedFolders, oldMetadataLogs, leftMetadataLogs, strayFolders, partitionsWithoutID,
+		twoWaysToSayFolders, foldersTwice, severalFolders, sharedFolders, oldMetadataLogs, leftMetadataLogs, strayFolders, unloadableDirectories, partitionsWithoutID,
 		controlledShutdownOff, unseenFolders, shortStops, overridden, fromEnvironment, missingLogs, smallHeaps, madeBySomethingElse, otherClocks, openFiles,
 		crowdedHost, crowdedRack, otherRacks,
 		// in how machines start, stop and run their nodes

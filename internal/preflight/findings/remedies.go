@@ -230,5 +230,6 @@ func remedies() map[string]string {
 		"MIG459": "Correct the unit or its environment file on the controller's host, and run systemctl daemon-reload.",
 		"MIG460": "Allow migrator to read the unit's environment files and to run commands as its user, or check the unit manually and waive this finding.",
 		"MIG461": "Delete the topic as for MIG218. " + spaceInTopic,
+		"MIG462": "Move it out of the log directory before the broker is restarted for any reason. The broker can keep running meanwhile.",
 	}
 }

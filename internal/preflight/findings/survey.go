@@ -112,6 +112,8 @@ type Folder struct {
 	Bare     []string          // partition folders without partition.metadata
 	TopicIDs map[string]string // the id in partition.metadata, by partition folder
 	Whole    bool              // nothing is missing in the above
+	// Unloadable are the directories whose name makes the broker exit at its next start.
+	Unloadable []string
 }
 
 // Process is the running JVM of a node.

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
@@ -227,35 +228,35 @@ func (l looker) leads(ctx context.Context, name string) (string, error) {
 // many partitions there are.
 func (l looker) folder(ctx context.Context, dir string) (findings.Folder, error) {
 	var f findings.Folder
-	odd, whole, err := l.findDirs(ctx, dir, "(", "-name", "__cluster_metadata-0", "-o", "-name", "*-stray", "-o", "-name", "*-delete", ")")
+	listing, err := noderead.ListLogDir(ctx, l.machine, dir)
 	if err != nil {
 		return f, err
 	}
-	f.Odd = odd
-	bare, whole2, err := l.findBareDirs(ctx, dir, "-name", "*-[0-9]*", "!", "-name", "*-stray", "!", "-name", "*-delete", "!", "-name", "*-future", "!", "-name", "__cluster_metadata-0")
+	f.Unloadable = listing.Unloadable
+	for _, name := range listing.Names {
+		if name == "__cluster_metadata-0" || strings.HasSuffix(name, "-stray") || strings.HasSuffix(name, "-delete") {
+			f.Odd = append(f.Odd, name)
+		}
+	}
+	bare, whole, err := l.findBareDirs(ctx, dir, "-name", "*-[0-9]*", "!", "-name", "*-stray", "!", "-name", "*-delete", "!", "-name", "*-future", "!", "-name", "__cluster_metadata-0")
 	if err != nil {
 		return f, err
 	}
-	f.Bare = bare
+	f.Bare = lists.Without(bare, f.Unloadable)
 	f.TopicIDs, err = noderead.TopicIDs(ctx, l.machine, dir)
-	f.Whole = whole && whole2
+	f.Whole = whole
 	return f, err
 }
 
-// findDirs lists the subdirectories of a log directory that match an expression of find.
-func (l looker) findDirs(ctx context.Context, dir string, expression ...string) (found []string, complete bool, err error) {
+// findBareDirs lists the subdirectories without partition.metadata that match an expression of find.
+func (l looker) findBareDirs(ctx context.Context, dir string, expression ...string) (found []string, complete bool, err error) {
 	// With the slash, find follows a log directory that is a symlink.
-	argv := slices.Concat([]string{"find", strings.TrimRight(dir, "/") + "/", "-mindepth", "1", "-maxdepth", "1", "-type", "d"}, expression, []string{"-print"})
+	argv := slices.Concat([]string{"find", strings.TrimRight(dir, "/") + "/", "-mindepth", "1", "-maxdepth", "1", "-type", "d"}, expression, []string{"!", "-exec", "test", "-e", "{}/partition.metadata", ";", "-print"})
 	text, complete, err := l.output(ctx, argv, 0)
 	if err != nil && strings.Contains(err.Error(), "No such file") { // a partition may have been deleted during the listing
 		text, complete, err = l.output(ctx, argv, 0)
 	}
 	return names(text, dir), complete, err
-}
-
-// findBareDirs is findDirs for the directories without partition.metadata.
-func (l looker) findBareDirs(ctx context.Context, dir string, expression ...string) (found []string, complete bool, err error) {
-	return l.findDirs(ctx, dir, append(expression, "!", "-exec", "test", "-e", "{}/partition.metadata", ";")...)
 }
 
 // names are the entries of dir in find's output; a name that Kafka could not

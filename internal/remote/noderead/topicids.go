@@ -9,13 +9,10 @@ import (
 	"migrator/internal/remote"
 )
 
-// maxTopicIDs is room for about 100,000 partitions in one directory.
-const maxTopicIDs = 16 << 20
-
 // TopicIDs reads the ID in each partition.metadata of a log directory, by partition directory.
 func TopicIDs(ctx context.Context, node remote.Node, dir string) (map[string]string, error) {
 	// grep exits with 1 if a file is empty, and find passes that on.
-	res, err := remote.Pipe(ctx, node, []string{"find", dir + "/", "-mindepth", "2", "-maxdepth", "2", "-name", "partition.metadata", "-exec", "grep", "-H", "^topic_id:", "{}", "+"}, nil, maxTopicIDs)
+	res, err := remote.Pipe(ctx, node, []string{"find", dir + "/", "-mindepth", "2", "-maxdepth", "2", "-name", "partition.metadata", "-exec", "grep", "-H", "^topic_id:", "{}", "+"}, nil, maxListing)
 	if err != nil {
 		return nil, err
 	}
