@@ -149,6 +149,7 @@ func noLoginFindings(t *testing.T, config string) {
 }
 
 func TestKerberos_PreflightPassesAndNamesAWrongPrincipal(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	kind, kdc := kerberized(t, 1)
 	kind.users, kind.yaml.Name = nil, "payments"

@@ -6,6 +6,7 @@ import (
 )
 
 func TestMutualTLS_PreflightPassesOnlyWithAClientCertificate(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	ca := newAuthority(t, append(tlsNodes(), "alice", "bob", "mallory", "migrator", "admin")...)
 	kind := tlsBy(ca)

@@ -335,6 +335,8 @@ suites:
       - TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad
       - TestClientCorpus_ConnectsWhereverJavaDoes
       - TestCustomAuthorizer_ChangesItsClassWithTheMode
+      - TestKerberos_PreflightPassesAndNamesAWrongPrincipal
+      - TestMutualTLS_PreflightPassesOnlyWithAClientCertificate
 
   - name: sasl
     package: test/lab
