@@ -27,7 +27,7 @@ const maxSudoers = 1 << 20
 // readSudoers returns no rules if it fails. The pipe keeps sudo from wrapping lines.
 func (l looker) readSudoers(ctx context.Context) sudoers {
 	res, _ := remote.Pipe(ctx, l.machine, []string{"sh", "-c", "LC_ALL=C sudo -n -ll </dev/null | cat"}, nil, maxSudoers)
-	return parseSudoers(res.Stdout)
+	return parseSudoers(res.Output())
 }
 
 func parseSudoers(text string) (s sudoers) {

@@ -38,7 +38,7 @@ func ListLogDir(ctx context.Context, node remote.Node, dir string) (l Listing, e
 		return l, fmt.Errorf("find exited with code %d: %s", res.Exit, sanitize.Line(strings.TrimSpace(res.Stderr)))
 	}
 	hasPartitions := false
-	for line := range strings.Lines(res.Stdout) {
+	for line := range strings.Lines(res.Output()) {
 		name, inDir := strings.CutPrefix(strings.TrimRight(line, "\r\n"), dir)
 		if name == recoveryCheckpoint {
 			hasPartitions = true
