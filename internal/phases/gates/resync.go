@@ -29,15 +29,37 @@ func (m Memory) Resync(snap facts.Snapshot, overrides []Acceptance) (out Resync)
 	if len(quotas) == len(open) {
 		out.StaleQuotas = quotas.texts(func(streak) bool { return true })
 	}
-	mayBeManual := func(s streak) bool {
-		// The exception also skips the credentials, ACLs and producer IDs of the same metadata batch.
-		skipped := s.setting && slices.ContainsFunc(quotas, func(q streak) bool { return q.since.Equal(s.since) })
-		return !s.onlyInLog && !skipped
-	}
 	log, known := snap.Log.Get()
+	skipped := changedWith(quotas, log.Image.Recent.List)
+	mayBeManual := func(s streak) bool {
+		return !s.onlyInLog && s.staleQuota == "" && (!s.setting || !skipped[s.id.subject])
+	}
 	sinceLastSync := known && slices.ContainsFunc(open, func(s streak) bool { return s.epoch == log.Epoch })
 	out.Repairs = sinceLastSync && !slices.ContainsFunc(open, mayBeManual)
 	return out
+}
+
+// batchReach is how far apart the offsets of one metadata batch are assumed to be at most.
+const batchReach = 20
+
+// changedWith returns the subjects that changed in the metadata log together with the removal of a
+// quota. Kafka's exception also skips the credentials, ACLs and producer IDs of that batch.
+func changedWith(quotas streaks, changes []kraftlog.Change) map[kraftlog.Subject]bool {
+	subjects := map[kraftlog.Subject]bool{}
+	for _, quota := range quotas {
+		for i, removal := range slices.Backward(changes) {
+			if removal.Subject != quota.id.subject {
+				continue
+			}
+			for _, c := range changes[max(i-batchReach, 0):min(i+batchReach, len(changes))] {
+				if max(c.Offset-removal.Offset, removal.Offset-c.Offset) <= batchReach {
+					subjects[c.Subject] = true
+				}
+			}
+			break
+		}
+	}
+	return subjects
 }
 
 // StaleQuotaZnodes returns the znodes that a revert clears, so that a removed quota does not return.
