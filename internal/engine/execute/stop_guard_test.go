@@ -104,7 +104,7 @@ func TestStop_ChecksSystemdDependencies(t *testing.T) {
 	}
 }
 
-func TestRevert_IsRefusedOnlyWhileAControllerLeads(t *testing.T) {
+func TestRevert_ChecksDependenciesBeforeItsFirstStop(t *testing.T) {
 	e := withUnits("", "RequiredBy=broker.service")
 	var step plan.Step
 	for stage, n := range e.m.Nodes {
@@ -117,9 +117,15 @@ func TestRevert_IsRefusedOnlyWhileAControllerLeads(t *testing.T) {
 	for name, tt := range map[string]struct {
 		stage    int
 		snapshot facts.Snapshot
+		links    string
 		refused  bool
-	}{"first stop, for the leader's unit": {0, led, true}, "later stop": {1, led, false}, "no leader": {0, leaderless, false}} {
-		if err := e.requireIndependentQuorum(t.Context(), Task{Step: step, Action: step.Actions[tt.stage], Snapshot: tt.snapshot}); (err != nil) != tt.refused {
+	}{
+		"first stop, for the leader's unit":   {0, led, "RequiredBy=sidecar.service", true},
+		"later stop":                          {1, led, "RequiredBy=broker.service", false},
+		"no leader, and a broker would stop":  {0, leaderless, "RequiredBy=broker.service", true},
+		"no leader, and a sidecar would stop": {0, leaderless, "RequiredBy=sidecar.service", false},
+	} {
+		if err := withUnits("", tt.links).requireIndependentQuorum(t.Context(), Task{Step: step, Action: step.Actions[tt.stage], Snapshot: tt.snapshot}); (err != nil) != tt.refused {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

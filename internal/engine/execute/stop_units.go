@@ -18,6 +18,7 @@ import (
 // stopPurpose selects the dependencies that matter for a stop.
 type stopPurpose func(noderead.Dependencies) []noderead.Hazard
 
+func forOutage(d noderead.Dependencies) []noderead.Hazard  { return d.Servers }
 func forStop(d noderead.Dependencies) []noderead.Hazard    { return d.OnStop }
 func forRestart(d noderead.Dependencies) []noderead.Hazard { return slices.Concat(d.OnStop, d.OnStart) }
 func forRemoval(d noderead.Dependencies) []noderead.Hazard {
@@ -43,13 +44,17 @@ func requireIndependent(ctx context.Context, m config.Migration, host remote.Nod
 	return fmt.Errorf("%w: on %s, %s. %s", ErrNotBegun, n.Host, hazards[0].Seen, strings.TrimSuffix(hazards[0].Fix, "."))
 }
 
-// requireIndependentQuorum checks all controllers before a revert stops the first ones. It refuses
-// neither a later stop nor one without a leader, because the cluster would stay without a controller.
+// requireIndependentQuorum checks all controllers before a revert stops the first ones. A refusal
+// of a later stop would leave the cluster without a controller.
 func (e *Executor) requireIndependentQuorum(ctx context.Context, t Task) error {
 	stops := slices.DeleteFunc(slices.Clone(t.Step.Actions), func(a plan.Action) bool { return a.Kind != plan.Stop })
 	isLater := slices.ContainsFunc(stops, func(a plan.Action) bool { return a.Stage < t.Action.Stage })
-	if isLater || !t.Snapshot.Leader(e.m.Inventory().Controllers).Known() {
+	if isLater {
 		return nil
+	}
+	purpose := forRemoval
+	if !t.Snapshot.Leader(e.m.Inventory().Controllers).Known() {
+		purpose = forOutage // the revert is urgent, but no controller could move a stopped broker's leaders
 	}
 	var checks errgroup.Group
 	for _, stop := range stops {
@@ -57,7 +62,7 @@ func (e *Executor) requireIndependentQuorum(ctx context.Context, t Task) error {
 		if running, _ := t.Snapshot.Running[*stop.Node].Get(); running {
 			checks.Go(func() error {
 				defer panics.Contain(ctx)
-				return requireIndependent(ctx, e.m, e.nodes[n.ID], n, stop.Argv, forRemoval)
+				return requireIndependent(ctx, e.m, e.nodes[n.ID], n, stop.Argv, purpose)
 			})
 		}
 	}

@@ -17,7 +17,8 @@ type Hazard struct{ Seen, Fix string }
 
 // Dependencies are the effects that the stop and the start of a server have through systemd.
 type Dependencies struct {
-	OnStop    []Hazard // another server stops too, or a service that does not start with this one
+	Servers   []Hazard // another Kafka or ZooKeeper server stops too
+	OnStop    []Hazard // Servers, and each service that stops too but does not start with this one
 	OnStart   []Hazard // the start fails, or also starts a stopped server
 	OnRemoval []Hazard // a Kafka node would start this server again, or fail without it
 	Latent    []Hazard // this server depends on another one, which is harmless while that one runs
@@ -53,7 +54,8 @@ func ReadDependencies(ctx context.Context, host remote.Node, m config.Migration,
 	if g.err != nil {
 		return Dependencies{}, g.err
 	}
-	return Dependencies{OnStop: r.onStop(), OnStart: r.onStart(), OnRemoval: r.onRemoval(), Latent: r.latent()}, nil
+	servers, services := r.onStop()
+	return Dependencies{Servers: servers, OnStop: slices.Concat(servers, services), OnStart: r.onStart(), OnRemoval: r.onRemoval(), Latent: r.latent()}, nil
 }
 
 // relatives are the units around a server's own.
@@ -100,20 +102,20 @@ func (r relatives) findOwn(isKafka bool) unit {
 	return candidates[max(0, slices.IndexFunc(candidates, matches))]
 }
 
-func (r relatives) onStop() (out []Hazard) {
+func (r relatives) onStop() (servers, services []Hazard) {
 	for _, u := range r.stopped {
 		switch {
 		case !u.isService() || !u.isRunning() || u.id() == r.own.id():
 		case r.isOtherServer(u) && u.isAmong(r.named):
-			out = append(out, Hazard{r.describe("the command that stops %s also stops %s", u), "Remove that unit from the command in migrations.yaml."})
+			servers = append(servers, Hazard{r.describe("the command that stops %s also stops %s", u), "Remove that unit from the command in migrations.yaml."})
 		case r.isOtherServer(u):
-			out = append(out, Hazard{r.describe("stopping %s also stops %s", u), removeDependency(u, r.own)})
+			servers = append(servers, Hazard{r.describe("stopping %s also stops %s", u), removeDependency(u, r.own)})
 		case !u.isAmong(r.named) && !u.isAmong(r.started):
-			out = append(out, Hazard{r.describe("stopping %s also stops %s, which would stay down", u),
+			services = append(services, Hazard{r.describe("stopping %s also stops %s, which would stay down", u),
 				fmt.Sprintf("If they should stop and start together, run `systemctl add-wants %s %s`. Otherwise, separate them. %s", r.own.argument(), u.argument(), removeDependency(u, r.own))})
 		}
 	}
-	return out
+	return servers, services
 }
 
 func (r relatives) onStart() (out []Hazard) {
