@@ -8,9 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/kafka/cluster"
-
 	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/cluster"
 )
 
 const topicsRoot = "/brokers/topics"

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/sleep"
 	"migrator/internal/engine/drill"
 	"migrator/internal/kafka/kafkaadmin"
+	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/phases/plan"
 )
 
@@ -58,18 +59,14 @@ func (e *Executor) brokersAwaitDualWrite(ctx context.Context, t Task) (bool, err
 func (e *Executor) drain(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
-	id, _, err := e.leader(ctx, drill.AskAll)
+	log, err := e.committedEnd(ctx)
 	if err != nil {
-		return fmt.Errorf("find the active controller: %w", err)
-	}
-	q, err := e.controllers.Quorum(ctx, id)
-	if err != nil || !q.HasHighWatermark {
-		return errors.Join(errors.New("the end of the metadata log is unknown"), err)
+		return err
 	}
 	var version int32
 	for begun, moved := time.Now(), time.Now(); time.Since(moved) < drainSilence; {
 		m, err := e.zk.Migration(ctx)
-		if err != nil || m.Offset >= q.HighWatermark-1 {
+		if err != nil || m.Offset >= log.End-1 {
 			return err
 		}
 		if m.ZnodeVersion != version {
@@ -79,5 +76,18 @@ func (e *Executor) drain(ctx context.Context) error {
 			break
 		}
 	}
-	return fmt.Errorf("dual write has not reached offset %d, so an election would stall clients", q.HighWatermark-1)
+	return fmt.Errorf("dual write has not reached offset %d, so an election would stall clients", log.End-1)
+}
+
+// committedEnd asks the active controller for its high watermark.
+func (e *Executor) committedEnd(ctx context.Context) (kraftlog.Position, error) {
+	id, _, err := e.leader(ctx, drill.AskAll)
+	if err != nil {
+		return kraftlog.Position{}, fmt.Errorf("find the active controller: %w", err)
+	}
+	q, err := e.controllers.Quorum(ctx, id)
+	if err != nil || !q.IsLeader || !q.HasHighWatermark {
+		return kraftlog.Position{}, errors.Join(errors.New("the end of the metadata log is unknown"), err)
+	}
+	return kraftlog.Position{Epoch: q.Epoch, End: q.HighWatermark}, nil
 }

@@ -13,9 +13,7 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
-	"migrator/internal/engine/drill"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/phases/plan"
 	"migrator/internal/quorum/quorumread"
@@ -59,16 +57,12 @@ func (e *Executor) putImage(image kraftlog.Image) (Result, error) {
 func (e *Executor) awaitDualWrite(ctx context.Context) Result {
 	ctx, cancel := context.WithTimeout(ctx, dualWriteWait)
 	defer cancel()
-	var q facts.Quorum
-	id, _, err := e.leader(ctx, drill.AskAll)
-	if err == nil {
-		q, err = e.controllers.Quorum(ctx, id)
-	}
-	if err != nil || !q.IsLeader || !q.HasHighWatermark {
+	log, err := e.committedEnd(ctx)
+	if err != nil {
 		return Result{Detail: "there is no active controller to wait for"}
 	}
-	e.committed.Store(&kraftlog.Position{Epoch: q.Epoch, End: q.HighWatermark})
-	last := q.HighWatermark - 1
+	e.committed.Store(&log)
+	last := log.End - 1
 	for {
 		if m, err := e.zk.Migration(ctx); err == nil && m.Present && m.Offset >= last {
 			return Result{Detail: fmt.Sprintf("ZooKeeper has the last committed offset, %d", last)}

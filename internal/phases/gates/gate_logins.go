@@ -18,7 +18,7 @@ var controllerLoginsGate = served(availability(ControllerLogins, "MIG179", "Ever
 
 func judgeControllerLogins(l *look) {
 	l.todo = advice{"After the metadata migration, the brokers would get no leader changes from this controller.",
-		"Correct the keytab, certificate or permission; migrator repeats the check. If a JAAS file has changed, run `migrator node restart --node controllers`. To change its `settings`, run `migrator revert --to initial` first. If the check cannot run on the host, verify the logins manually and override the gate."}
+		"Correct the keytab, certificate or permission; migrator repeats the check. If a JAAS file has changed, run `migrator node restart --node controllers`. To change a controller's `settings`, run `migrator revert --to initial` first. If the check cannot run on the host, verify the logins manually and override the gate."}
 	checks, ok := useAged(l, "the controllers' logins", l.v.Snapshot.Logins, ageRule{limit: max(l.v.Settings.MaxFactAge, loginsMaxAge), afterEffect: true})
 	if !ok {
 		return
