@@ -183,7 +183,7 @@ func (w *writer) lookPartitions(gate string, s plan.Step) ([]look, bool) {
 		}
 		return []look{{t.topics("--describe", "--at-min-isr-partitions"), "lists no partition with a replica on " + batch + except + ", so the other partitions stay writable during the restart"}}, true
 	case gates.Elections:
-		return []look{{t.elect(), "no error"}, {t.topics("--describe"), "some partitions have their Leader on " + batch + " again. A full ISR is not enough, because the ISR can be full while leader elections fail"}}, true
+		return []look{{t.electPartition(), "no error, for a partition whose first replica is on " + batch}, {t.topics("--describe"), "some partitions have their Leader on " + batch + " again. A full ISR is not enough, because the ISR can be full while leader elections fail"}}, true
 	case gates.PreferredLed:
 		return []look{{t.topics("--describe"), "Leader is the first entry of Replicas, except for partitions that had another leader before you started"}}, true
 	case gates.ClientsServed:

@@ -216,6 +216,11 @@ func (w *writer) topicAction(a plan.Action) {
 	case plan.SaveFinalImage:
 		w.para("Skip this action: the service reads the stopped controllers' logs to include the changes made since it saved the topics.")
 	case plan.ElectPreferred:
+		if p := w.in.Plan; p.Revert && p.Phase == cluster.Load {
+			w.para("Elect the preferred leader of each partition that has another one, one partition at a time. An election of all leaders at once would stall producers, and lose records with acks=1.")
+			w.code(w.tools.electPartition())
+			return
+		}
 		w.para("Elect the preferred leader of every partition. (The service would skip partitions that had another leader before.)")
 		w.code(w.tools.elect())
 	case plan.MetadataWrite:

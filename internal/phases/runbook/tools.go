@@ -56,6 +56,10 @@ func (t tools) elect() string {
 	return shellquote.Join([]string{"kafka-leader-election.sh", "--bootstrap-server", t.bootstrap, "--election-type", "PREFERRED", "--all-topic-partitions"})
 }
 
+func (t tools) electPartition() string {
+	return shellquote.Join([]string{"kafka-leader-election.sh", "--bootstrap-server", t.bootstrap, "--election-type", "PREFERRED", "--topic", "TOPIC", "--partition", "NUMBER"})
+}
+
 func (t tools) settings(broker int32) string {
 	return shellquote.Join([]string{"kafka-configs.sh", "--bootstrap-server", t.bootstrap, "--entity-type", "brokers", "--entity-name", fmt.Sprint(broker), "--describe", "--all"})
 }
