@@ -61,6 +61,8 @@ type Snapshot struct {
 
 	// Logins is whether each controller can log in to ZooKeeper and the brokers; only where wanted.
 	Logins Fact[map[int32]LoginCheck]
+	// Monitoring covers the controllers and a sample of the brokers; only where wanted.
+	Monitoring Fact[[]NodeMetrics]
 
 	// Own is what the operator's own command says of the next batch; only where wanted.
 	Own Fact[Own]
