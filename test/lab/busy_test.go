@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
@@ -85,13 +86,13 @@ func withApplications(t *testing.T) (*operator, *canary.Canary) {
 	return op, apps
 }
 
-func keptEverything(t *testing.T, changes *metadata.Churn, apps *canary.Canary) {
+func keptEverything(t *testing.T, changes *metadata.Churn, apps *canary.Canary, unusedKinds ...string) {
 	result, err := changes.Verify(t.Context())
 	t.Logf("figure: %s", result)
 	if err != nil || len(result.Lost) > 0 {
 		t.Errorf("lost metadata changes: %v, %v", result.Lost, err)
 	}
-	for _, kind := range metadata.Kinds() {
+	for _, kind := range lists.Without(metadata.Kinds(), unusedKinds) {
 		if n := result.Acked[kind]; n < 2 || n < 20 && kind != metadata.ClientQuotas {
 			t.Errorf("only %d changes of %s: %s", result.Acked[kind], kind, result.Errors[kind])
 		}

@@ -62,7 +62,7 @@ func TestSeededFaults_MigrationAndRevertLoseNothing(t *testing.T) {
 	k.refused = refusedElections(k.c) // a frozen or partitioned controller causes some
 	k.isPlainZooKeeper(originals)
 	neverFinalized(t, k.c)
-	keptEverything(t, changes, apps)
+	keptEverything(t, changes, apps, metadata.ACLs, metadata.ClientQuotas)
 }
 
 // campaign is an operator who keeps a migration going while faults are injected.
