@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -59,7 +60,9 @@ func sendTestMessages(cmd *cobra.Command, m config.Migration, asJSON bool) error
 	}
 	all, failed := []notify.TestResult{}, 0
 	var printErr error
-	notify.Try(cmd.Context(), m, func(t notify.TestResult) {
+	ctx, stop := untilInterrupted(cmd) // Ctrl-C must not leave a test incident open
+	defer stop()
+	notify.Try(ctx, m, func(t notify.TestResult) {
 		all = append(all, t)
 		response := t.Answer
 		if t.Error != "" {
@@ -69,6 +72,8 @@ func sendTestMessages(cmd *cobra.Command, m config.Migration, asJSON bool) error
 		if !asJSON && printErr == nil {
 			_, printErr = fmt.Fprintf(cmd.OutOrStdout(), "%-*s  %-17s  %s\n", width, t.Receiver, t.Kind, sanitize.Line(response))
 		}
+	}, func(receiver string, pause time.Duration) {
+		fmt.Fprintf(cmd.ErrOrStderr(), "receiver %s did not accept the notification; retrying in %s\n", receiver, pause.Round(time.Second))
 	})
 	if asJSON {
 		printErr = printJSON(cmd.OutOrStdout(), all)

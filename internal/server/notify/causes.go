@@ -80,7 +80,8 @@ func eventsIn(s status.Status) (all []event, known bool) {
 	if k := s.Soak; k != nil && k.RestartedBecause != nil && k.ElapsedSeconds < soakResetWindow(k.RequiredSeconds) {
 		all = append(all, event{kind: SoakRestarted, cause: k.ResetBy.Gate, headline: soakResetHeadline, reason: k.ResetBy.String(), action: "Check the history for the cause: migrator migration history " + s.Name, suppressed: outage})
 	}
-	if open, known := s.WayBackOpen(); known && !open && s.Revert.Problem == "" && s.Revert.Availability != status.RevertInProgress && s.Phase.Index() > 0 { // a revert is not needed before the first restart
+	temporary := s.Revert.Problem != "" || s.Revert.Availability == status.RevertOnHold || s.Revert.Availability == status.RevertInProgress
+	if open, known := s.WayBackOpen(); known && !open && !temporary && s.Phase.Index() > 0 { // a revert is not needed before the first restart
 		all = append(all, event{kind: WayBackClosed, headline: revertClosedHeadline, reason: s.Revert.Why})
 	}
 	if s.RunStatus == status.Finished {

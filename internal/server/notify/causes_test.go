@@ -51,6 +51,7 @@ func TestEventsIn_Kinds(t *testing.T) {
 		{"past the point of no return", newStatus(status.StoryWorking, func(s *status.Status) { s.Revert = status.Revert{} }), "way-back-closed"},
 		{"a revert would crash brokers", newStatus(status.StoryWorking, func(s *status.Status) { s.Revert.Safe = &no }), "way-back-closed"},
 		{"nothing to revert before the migration starts", newStatus(status.StoryWorking, func(s *status.Status) { phase := cluster.Initial; s.Phase, s.Revert = &phase, status.Revert{} }), ""},
+		{"a revert on hold is not closed", newStatus(status.StoryWorking, func(s *status.Status) { s.Revert.Availability = status.RevertOnHold }), ""},
 		{"revert availability is unknown", newStatus(status.StoryWorking, func(s *status.Status) { s.Revert = status.Revert{Unknown: true} }), ""},
 		{"done", newStatus(status.StoryDone, func(s *status.Status) { s.RunStatus = status.Finished }), "finished"},
 		{"a service that has just started", newStatus(status.StoryLooking, func(s *status.Status) { s.ObservedAt, s.Revert = nil, status.Revert{} }), ""},

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
 )
@@ -19,9 +18,10 @@ type TestResult struct {
 }
 
 // Try sends each receiver one example of each kind that it accepts, and reports every
-// response as it arrives. Each alert is resolved immediately.
-func Try(ctx context.Context, m config.Migration, onResult func(TestResult)) {
+// response and every pause before a retry. Each alert is resolved immediately.
+func Try(ctx context.Context, m config.Migration, onResult func(TestResult), onPause func(receiver string, pause time.Duration)) {
 	for _, r := range m.Notify.Receivers {
+		direct := &directSender{receiver: r, onPause: onPause}
 		report := func(kind Kind, response string, err error) {
 			out := TestResult{Receiver: r.Name, Kind: kind, Answer: response}
 			if err != nil {
@@ -38,13 +38,13 @@ func Try(ctx context.Context, m config.Migration, onResult func(TestResult)) {
 				continue
 			}
 			trigger, resolve := example(m, kind, time.Now())
-			response, accepted, err := send(ctx, r, recipients(r), trigger)
+			response, accepted, err := direct.send(ctx, recipients(r), trigger, false)
 			report(kind, response, err)
-			if r.TracksIncidents() {
+			if refused := isPermanent(err) || retryAfter(err) > 0; r.TracksIncidents() && !refused {
 				accepted = recipients(r) // it may have accepted an event whose response was lost
 			}
 			if resolves(r, kind) && len(accepted) > 0 {
-				response, err = resolveExample(context.WithoutCancel(ctx), r, accepted, resolve, err == nil)
+				response, err = resolveExample(context.WithoutCancel(ctx), direct, accepted, resolve, err == nil)
 				report(Resolved, response, err)
 			}
 		}
@@ -53,21 +53,12 @@ func Try(ctx context.Context, m config.Migration, onResult func(TestResult)) {
 
 // resolveExample sends the resolution of a test alert. It retries if the alert is known to
 // be open, because a test must not leave an incident behind.
-func resolveExample(ctx context.Context, r config.Receiver, to []string, m Message, open bool) (string, error) {
-	const attempts, maxPause = 3, 30 * time.Second
-	for attempt := 1; ; attempt++ {
-		response, accepted, err := send(ctx, r, to, m)
-		switch {
-		case err == nil || !open:
-			return response, err
-		case attempt == attempts && r.TracksIncidents():
-			return "", fmt.Errorf("resolve the test incident %s in %s manually: %w", dedupKey(m), r.Product(), err)
-		case attempt == attempts:
-			return "", err
-		}
-		to = lists.Without(to, accepted)
-		<-time.After(min(max(retryAfter(err), time.Second), maxPause))
+func resolveExample(ctx context.Context, direct *directSender, to []string, m Message, open bool) (string, error) {
+	response, _, err := direct.send(ctx, to, m, open)
+	if r := direct.receiver; err != nil && open && r.TracksIncidents() {
+		return "", fmt.Errorf("resolve the test incident %s in %s manually: %w", dedupKey(m), r.Product(), err)
 	}
+	return response, err
 }
 
 // example returns a test message of a kind, and the message that would resolve it.

@@ -140,7 +140,7 @@ func (l *ledger) due(r config.Receiver, now time.Time) []delivery {
 	var out []delivery
 	for _, e := range l.entries {
 		d := delivery{entry: e, resolve: !e.Ended.IsZero(), receiver: r, lane: lane{r.Name, e.Kind == Critical}}
-		if !accepts(r, e.Kind) || now.Before(e.attempts[r.Name].next) || now.Before(l.notBefore[d.lane]) {
+		if !accepts(r, e.Kind) || !e.attempts[r.Name].due(now) || now.Before(l.notBefore[d.lane]) {
 			continue
 		}
 		for _, to := range recipients(r) {
@@ -218,8 +218,9 @@ func (l *ledger) recordResult(d delivery, accepted []string, err error, now time
 	if e.attempts == nil {
 		e.attempts = map[string]attempt{}
 	}
+	t.rejected = isPermanent(err)
 	e.attempts[name] = t
-	return false
+	return t.rejected
 }
 
 func union(list, more []string) []string { return append(lists.Without(list, more), more...) }

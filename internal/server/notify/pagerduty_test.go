@@ -110,6 +110,23 @@ func TestPagerDuty_ErrorOmitsTheRoutingKey(t *testing.T) {
 	}
 }
 
+func TestPagerDuty_InvalidEventIsSentAgainOnlyAfterARestart(t *testing.T) {
+	api, dir := newEventsAPI(t), t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		for _, s := range []status.Status{with(status.QuorumUnavailable), with()} {
+			api.respond = func(string) int { return http.StatusBadRequest }
+			if c := runNotifier(t, dir, s, 10*time.Minute, api.receiver)[0]; c.Failed != 1 || c.Lost != 1 {
+				t.Errorf("severity %s: counted %+v, want one attempt", s.Severity, c)
+			}
+			api.respond = func(string) int { return 0 }
+			runNotifier(t, dir, s, 10*time.Minute, api.receiver)
+		}
+	})
+	if want := []string{"trigger migrator/payments/critical critical", "resolve migrator/payments/critical"}; !slices.Equal(api.log, want) {
+		t.Errorf("got %q, want %q", api.log, want)
+	}
+}
+
 func TestTry_LeavesNoIncidentOpen(t *testing.T) {
 	const real = "migrator/payments/critical"
 	for name, tt := range map[string]struct {
@@ -140,7 +157,7 @@ func TestTry_LeavesNoIncidentOpen(t *testing.T) {
 					} else if tried.Error != "" {
 						t.Errorf("%+v", tried)
 					}
-				})
+				}, nil)
 			})
 			if len(api.log) != tt.events || len(api.open) != 1 || !api.open[real] {
 				t.Errorf("open incidents %v after %q; want only the real one", api.open, api.log)
@@ -154,7 +171,7 @@ func TestTry_NamesAnIncidentThatItCannotResolve(t *testing.T) {
 	api.respond = func(action string) int { return map[string]int{"resolve": http.StatusBadGateway}[action] }
 	var failures []string
 	synctest.Test(t, func(t *testing.T) {
-		Try(t.Context(), api.migration(), func(tried TestResult) { failures = append(failures, tried.Error) })
+		Try(t.Context(), api.migration(), func(tried TestResult) { failures = append(failures, tried.Error) }, nil)
 	})
 	if !strings.Contains(strings.Join(failures, "\n"), "resolve the test incident migrator/payments/critical/test in PagerDuty manually") {
 		t.Errorf("got %q", failures)
@@ -183,7 +200,7 @@ func TestPagerDuty_MatchesThePublishedSchema(t *testing.T) {
 	}
 	api := newEventsAPI(t)
 	api.playOutage(t)
-	Try(t.Context(), api.migration(), func(TestResult) {})
+	Try(t.Context(), api.migration(), func(TestResult) {}, nil)
 	if len(api.bodies) != 12 {
 		t.Fatalf("got the events %q", api.log)
 	}

@@ -26,7 +26,7 @@ type PlanEvent struct {
 	Headline, Why, ToDo string
 }
 
-// Announce sends an event to every receiver once, and returns the failed deliveries.
+// Announce sends an event to every receiver, and returns the failed deliveries.
 // An incident tracker gets an incident for a failure, which the end of a plan resolves.
 func Announce(ctx context.Context, m config.Migration, e PlanEvent) []error {
 	now := time.Now().UTC()
@@ -46,7 +46,8 @@ func Announce(ctx context.Context, m config.Migration, e PlanEvent) []error {
 		}
 		group.Go(func() error {
 			defer panics.Contain(ctx)
-			if _, _, err := send(ctx, r, recipients(r), message); err != nil {
+			direct := directSender{receiver: r}
+			if _, _, err := direct.send(ctx, recipients(r), message, false); err != nil {
 				failures[i] = fmt.Errorf("receiver %s was not notified: %w", r.Name, err)
 			}
 			return nil

@@ -3,6 +3,7 @@ package notify
 import (
 	"errors"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -24,7 +25,12 @@ const (
 type attempt struct {
 	first, next time.Time
 	pause       time.Duration
+	// rejected ends the retries. It is not stored, so that the message is sent again after a
+	// restart: PagerDuty also responds with 400 to a malformed routing key.
+	rejected bool
 }
+
+func (t attempt) due(now time.Time) bool { return !t.rejected && !now.Before(t.next) }
 
 // failed schedules the next attempt, with exponential backoff.
 func (t attempt) failed(now time.Time) attempt {
@@ -38,9 +44,23 @@ func (t attempt) failed(now time.Time) attempt {
 type sendError struct {
 	text       string
 	retryAfter time.Duration
+	permanent  bool // the same message would be rejected again
 }
 
 func (e *sendError) Error() string { return e.text }
+
+// httpError classifies a response other than 2xx. Only a rejection of the content is permanent.
+// Codes such as 403 and 404 also come from a proxy, or from a receiver that is being deployed.
+func httpError(resp *http.Response, text string, now time.Time) error {
+	delay := parseRetryAfter(resp.Header, now)
+	invalid := slices.Contains([]int{http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity}, resp.StatusCode)
+	return &sendError{text: text, retryAfter: delay, permanent: invalid && delay == 0}
+}
+
+func isPermanent(err error) bool {
+	e, ok := errors.AsType[*sendError](err)
+	return ok && e.permanent
+}
 
 // retryAfter is the delay that the receiver requested with an error, or 0.
 func retryAfter(err error) time.Duration {

@@ -55,7 +55,7 @@ func send(ctx context.Context, r config.Receiver, to []string, m Message) (respo
 	}
 	response, accepted, err = deliver(ctx, r, to, m)
 	if err != nil {
-		return "", accepted, &sendError{text: sanitize.Line(secrets.Redact(err.Error())), retryAfter: retryAfter(err)}
+		return "", accepted, &sendError{text: sanitize.Line(secrets.Redact(err.Error())), retryAfter: retryAfter(err), permanent: isPermanent(err)}
 	}
 	return sanitize.Line(secrets.Redact(response)), to, nil
 }

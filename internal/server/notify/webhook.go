@@ -85,7 +85,7 @@ func post(ctx context.Context, r config.Receiver, header http.Header, body []byt
 	respBody, _ := io.ReadAll(io.LimitReader(resp.Body, 4<<10))
 	response := strings.TrimSpace(fmt.Sprintf("HTTP %d %s", resp.StatusCode, redactURL(string(respBody), req.URL)))
 	if resp.StatusCode < 200 || resp.StatusCode > 299 {
-		return "", &sendError{text: response, retryAfter: parseRetryAfter(resp.Header, time.Now())}
+		return "", httpError(resp, response, time.Now())
 	}
 	return response, nil
 }
