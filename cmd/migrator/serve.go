@@ -53,6 +53,7 @@ configuration errors. The systemd unit sets it to 78.`,
 			hangups := make(chan os.Signal, 1)
 			signal.Notify(hangups, syscall.SIGHUP)
 			defer signal.Stop(hangups)
+			surviveLostOutput()
 			file, users, err := loadToServe(cmd, path)
 			if err != nil {
 				return err

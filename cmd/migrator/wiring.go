@@ -146,7 +146,21 @@ const sameInterrupt = 2 * time.Second
 // untilInterrupted ends work in order at Ctrl-C or SIGTERM; one more, given on
 // purpose, ends the process.
 func untilInterrupted(cmd *cobra.Command) (context.Context, context.CancelFunc) {
-	ctx, stop := signal.NotifyContext(cmd.Context(), os.Interrupt, syscall.SIGTERM)
-	context.AfterFunc(ctx, func() { time.AfterFunc(sameInterrupt, stop) })
+	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
+	if !signal.Ignored(syscall.SIGHUP) { // a lost terminal interrupts too, except under nohup
+		signals = append(signals, syscall.SIGHUP)
+	}
+	signaled, stop := signal.NotifyContext(cmd.Context(), signals...)
+	ctx, cancel := context.WithCancelCause(cmd.Context())
+	context.AfterFunc(signaled, func() {
+		surviveLostOutput() // before the command reports that it is stopping
+		cancel(context.Cause(signaled))
+		time.AfterFunc(sameInterrupt, stop)
+	})
 	return ctx, stop
 }
+
+// surviveLostOutput keeps a closed pipe or terminal from killing the process while it has nodes to
+// start: Ctrl-C also ends the tee in `migrator ... 2>&1 | tee`. Unlike signal.Ignore, this does not
+// affect child processes.
+func surviveLostOutput() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE, syscall.SIGHUP) }

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -54,6 +55,22 @@ func TestACancelledJobsSecondSignalDoesNotEndItAtOnce(t *testing.T) {
 		}
 	}
 	if err := cmd.Wait(); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestInterrupt_SurvivesAHangupAndAClosedPipe(t *testing.T) {
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP) // the child must not inherit nohup
+	cmd := exec.CommandContext(t.Context(), "interrupted")
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	bufio.NewScanner(out).Scan() // ready
+	if err := errors.Join(out.Close(), cmd.Process.Signal(syscall.SIGHUP), cmd.Process.Signal(syscall.SIGUSR1), cmd.Wait()); err != nil {
 		t.Error(err)
 	}
 }

@@ -1,5 +1,6 @@
 # .github/workflows/rehearse.yml: a rehearsal on staging each week and on demand.
-# The runner needs migrator and access to the staging nodes.
+# The runner needs migrator and access to the staging nodes. Use one permanent host,
+# not a container: the journal and a canceled rehearsal must outlive the job.
 name: Rehearse the migration to KRaft
 on:
   workflow_dispatch:
@@ -15,21 +16,21 @@ jobs:
   rehearse:
     runs-on: [self-hosted, staging]
     timeout-minutes: 360
-    # GitHub kills a cancelled job after about ten seconds, and a broker that was
-    # being restarted can stay down. Run the job again immediately: it starts the broker
-    # and continues.
+    env:
+      REHEARSAL_CONFIG: staging.yaml
+      REHEARSAL_NAME: staging
     steps:
       - uses: actions/checkout@v4
       - name: Rehearse
-        run: docs/ci/rehearse.sh $ARGUMENTS
+        run: exec docs/ci/rehearse.sh $ARGUMENTS
         env:
           # Passed as a variable to prevent shell injection.
           ARGUMENTS: ${{ github.event_name == 'schedule' && '--then-revert' || inputs.arguments }}
-          REHEARSAL_CONFIG: staging.yaml
-          REHEARSAL_NAME: staging
-          REHEARSAL_DATA: /var/lib/migrator/staging-rehearsal # must persist between jobs
           # Secrets that staging.yaml reads with {env: NAME}, such as:
           # KAFKA_PASSWORD: ${{ secrets.STAGING_KAFKA_PASSWORD }}
+      - name: Wait until a canceled rehearsal has stopped
+        if: always()
+        run: docs/ci/rehearse.sh --wait
       - name: Keep report and evidence
         if: always()
         uses: actions/upload-artifact@v4

@@ -1,5 +1,6 @@
 # .gitlab-ci.yml: a rehearsal on staging, scheduled or manual.
-# The runner needs migrator and access to the staging nodes.
+# The runner needs migrator and access to the staging nodes. Use one permanent host with
+# the shell executor: the journal and a canceled rehearsal must outlive the job.
 rehearse:
   stage: test
   tags: [staging]
@@ -12,9 +13,10 @@ rehearse:
   variables:
     REHEARSAL_CONFIG: staging.yaml
     REHEARSAL_NAME: staging
-    REHEARSAL_DATA: /var/lib/migrator/staging-rehearsal # must persist between jobs
   script:
-    - docs/ci/rehearse.sh --then-revert
+    - exec docs/ci/rehearse.sh --then-revert # must be the last command
+  after_script:
+    - docs/ci/rehearse.sh --wait
   artifacts:
     when: always
     expire_in: 90 days

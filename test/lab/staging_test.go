@@ -81,7 +81,7 @@ func runJob(t *testing.T, c *lab.Cluster, arguments ...string) string {
 	}
 	job := exec.CommandContext(t.Context(), "sh", append([]string{script}, arguments...)...)
 	job.Dir = dir
-	job.Env = append(os.Environ(), "PATH="+filepath.Dir(migratorBinary())+string(os.PathListSeparator)+os.Getenv("PATH"))
+	job.Env = append(os.Environ(), "XDG_STATE_HOME="+dir, "REHEARSAL_DATA=rehearsal-data", "PATH="+filepath.Dir(migratorBinary())+string(os.PathListSeparator)+os.Getenv("PATH"))
 	said, err := job.CombinedOutput()
 	t.Logf("%s", said)
 	if err != nil {

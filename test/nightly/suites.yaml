@@ -553,4 +553,4 @@ suites:
 
   - name: examples
     prepare: sh test/nightly/tools.sh pip3:python3-pip
-    run: sh test/ci/lint.sh
+    run: sh test/ci/lint.sh && "$GO" test -vet=off -count=1 -timeout 30m "$@" ./test/ci
