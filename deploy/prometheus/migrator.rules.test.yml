@@ -33,6 +33,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'migrator_story_state{migration="payments", state="waiting"}', values: '1x60'}
+      - {series: 'migrator_waiting_for_schedule{migration="payments"}', values: '0x60'}
       - {series: 'migrator_story_state{migration="orders", state="paused"}', values: '1x60'}
       - {series: 'migrator_phase{migration="orders", phase="hybrid"}', values: '1x60'}
       - {series: 'migrator_story_state{migration="audit", state="paused"}', values: '1x60'}
@@ -109,7 +110,7 @@ tests:
           - exp_labels: {severity: warning, migration: orders}
             exp_annotations:
               summary: 'Migration orders cannot be reverted, although it is not finalized.'
-              description: 'Run `migrator status orders --all` and read the evidence of the way-back gate.'
+              description: 'Run `migrator status orders --all` to see why the revert is on hold, not safe or not available.'
 
   - name: the service is blind, then gone, and nobody hears of it
     interval: 1m
@@ -148,6 +149,7 @@ tests:
     input_series:
       - {series: 'migrator_quorum_commits{migration="payments"}', values: '1 0 1x18 0x10'}
       - {series: 'migrator_quorum_headroom{migration="payments"}', values: '1 0x19 -1x10'}
+      - {series: 'migrator_quorum_voters{migration="payments", kind="configured"}', values: '3x30'}
     alert_rule_test:
       - {eval_time: 2m, alertname: MigratorQuorumStandsStill}
       - {eval_time: 10m, alertname: MigratorQuorumThin}
@@ -228,3 +230,32 @@ tests:
             exp_annotations:
               summary: 'migrator cannot collect the metrics of payments.'
               description: 'Other alerts may not fire for this cluster. Check the service log, and run `migrator status payments`.'
+
+  - name: a scheduled plan, a running revert and a single controller are not faults
+    interval: 1m
+    input_series:
+      - {series: 'migrator_story_state{migration="payments", state="waiting"}', values: '1x60'}
+      - {series: 'migrator_waiting_for_schedule{migration="payments"}', values: '1x60'}
+      - {series: 'migrator_way_back_open{migration="orders"}', values: '0x60'}
+      - {series: 'migrator_run_status{migration="orders", run_status="reverting"}', values: '1x60'}
+      - {series: 'migrator_quorum_headroom{migration="audit"}', values: '0x60'}
+      - {series: 'migrator_quorum_voters{migration="audit", kind="configured"}', values: '1x60'}
+    alert_rule_test:
+      - {eval_time: 60m, alertname: MigratorWaits}
+      - {eval_time: 60m, alertname: MigratorWayBackClosed}
+      - {eval_time: 60m, alertname: MigratorQuorumThin}
+
+  - name: one notification is rejected before the first scrape, and one later
+    interval: 1m
+    input_series:
+      - {series: 'migrator_notify_given_up_total{migration="payments", receiver="pager"}', values: '1x50 2x10'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: MigratorMessagesFail
+        exp_alerts: &rejected
+          - exp_labels: {severity: warning, migration: payments, receiver: pager}
+            exp_annotations:
+              summary: 'Notifications for payments do not reach receiver pager.'
+              description: 'Run `migrator service notify test payments --config migrations.yaml` to see the response of the receiver.'
+      - {eval_time: 45m, alertname: MigratorMessagesFail}
+      - {eval_time: 55m, alertname: MigratorMessagesFail, exp_alerts: *rejected}

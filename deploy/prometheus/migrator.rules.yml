@@ -60,7 +60,7 @@ groups:
           description: 'Run `migrator status {{ $labels.migration }}` to see which approval or action is required.'
 
       - alert: MigratorWaits
-        expr: migrator_story_state{state="waiting"} == 1
+        expr: migrator_story_state{state="waiting"} == 1 unless ignoring (state) migrator_waiting_for_schedule == 1
         for: 30m
         labels: {severity: warning}
         annotations:
@@ -91,12 +91,12 @@ groups:
           description: '{{ $value }} acknowledged canary records are missing. Do not approve another plan until you know the cause.'
 
       - alert: MigratorWayBackClosed
-        expr: migrator_way_back_open == 0 unless on (migration) migrator_phase{phase=~"initial|finalize"} == 1
+        expr: migrator_way_back_open == 0 unless on (migration) (migrator_phase{phase=~"initial|finalize"} == 1 or migrator_run_status{run_status="reverting"} == 1)
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: 'Migration {{ $labels.migration }} cannot be reverted, although it is not finalized.'
-          description: 'Run `migrator status {{ $labels.migration }} --all` and read the evidence of the way-back gate.'
+          description: 'Run `migrator status {{ $labels.migration }} --all` to see why the revert is on hold, not safe or not available.'
 
       - alert: MigratorBlind
         expr: migrator_last_round_age_seconds > 300
@@ -114,7 +114,8 @@ groups:
           description: 'The service is not running, or Prometheus cannot scrape it. Kafka nodes keep running, but a node in an interrupted batch may be down. Start the service.'
 
       - alert: MigratorMessagesFail
-        expr: increase(migrator_notify_failures_total[30m]) > 2
+        # A rejected notification fails only once, possibly before the first scrape.
+        expr: increase(migrator_notify_failures_total[30m]) > 2 or increase(migrator_notify_given_up_total[30m]) > 0 or (migrator_notify_given_up_total > 0 unless migrator_notify_given_up_total offset 30m)
         labels: {severity: warning}
         annotations:
           summary: 'Notifications for {{ $labels.migration }} do not reach receiver {{ $labels.receiver }}.'
@@ -129,7 +130,8 @@ groups:
           description: 'Do not restart brokers or edit the voter list. Run `migrator quorum status {{ $labels.migration }}` for the next step.'
 
       - alert: MigratorQuorumThin
-        expr: migrator_quorum_headroom == 0
+        # A quorum of one or two voters has no headroom even when it is healthy.
+        expr: migrator_quorum_headroom == 0 unless ignoring (kind) migrator_quorum_voters{kind="configured"} < 3
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -74,34 +74,6 @@ func scrapeMetrics(t *testing.T) string {
 	return w.Body.String()
 }
 
-// dashboardQueries returns the Grafana dashboard's expressions with their variables substituted.
-func dashboardQueries(t *testing.T) []string {
-	t.Helper()
-	var board struct {
-		Panels []struct {
-			Title   string
-			Targets []struct{ Expr string }
-		}
-	}
-	data, err := os.ReadFile(dashboard)
-	if err == nil {
-		err = json.Unmarshal(data, &board)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	var out []string
-	for _, p := range board.Panels {
-		if len(p.Targets) == 0 {
-			t.Errorf("panel %q has no queries", p.Title)
-		}
-		for _, q := range p.Targets {
-			out = append(out, strings.NewReplacer("$__rate_interval", "5m", "$migration", "payments").Replace(q.Expr))
-		}
-	}
-	return out
-}
-
 func read(t *testing.T, path string) string {
 	t.Helper()
 	data, err := os.ReadFile(path)
@@ -159,8 +131,7 @@ func TestAlerts_EachHasFiringTest(t *testing.T) {
 	}
 }
 
-// promtool runs promtool with the given standard input, and fails the test on any error.
-func promtool(t *testing.T, stdin string, args ...string) {
+func promtoolPath(t *testing.T) string {
 	t.Helper()
 	path, err := exec.LookPath("promtool")
 	if err != nil {
@@ -175,7 +146,13 @@ func promtool(t *testing.T, stdin string, args ...string) {
 	case err != nil:
 		t.Fatalf("promtool is missing (make promtool): %v", err)
 	}
-	cmd := exec.CommandContext(t.Context(), path, args...)
+	return path
+}
+
+// promtool runs promtool with the given standard input, and fails the test on any error.
+func promtool(t *testing.T, stdin string, args ...string) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), promtoolPath(t), args...)
 	cmd.Stdin = strings.NewReader(stdin)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, out)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"testing"
 	"time"
 
@@ -61,14 +62,19 @@ func TestPrometheus_ReportsAnOutageOfARunningMigration(t *testing.T) {
 		}
 	}
 
-	for _, expr := range dashboardQueries(t) {
-		if len(prom.Query("last_over_time(("+expr+")[10m:1s])")) == 0 {
-			t.Errorf("the Grafana query %s returns nothing", expr)
-		}
+	if got := tiles(t, prom, "payments")["Active conditions"]; !slices.Equal(got, []tile{{"payments: none", "green"}}) {
+		t.Errorf("Grafana shows the conditions %v for a healthy cluster", got)
 	}
 
 	s.stop()
 	prom.Wait(`ALERTS{alertname="MigratorTargetDown"}`, limit) // pending; promtool tests its delay
+	checkDashboardOfDeadService(t, prom)
+
+	for _, expr := range dashboardQueries(t) {
+		if len(prom.Query("last_over_time(("+expr+")[10m:1s]) or ("+expr+")")) == 0 {
+			t.Errorf("the Grafana query %s returns nothing", expr)
+		}
+	}
 }
 
 // alertWebhook is a receiver that passes on the notifications about severity.

@@ -208,10 +208,16 @@ type Revert struct {
 // WayBackOpen says whether one could go back now; known is false where the facts do not
 // say, such as while a node restarts.
 func (s Status) WayBackOpen() (open, known bool) {
-	if s.ObservedAt == nil || s.Phase == nil || s.Revert.Unknown {
+	switch r := s.Revert; {
+	case s.ObservedAt == nil || s.Phase == nil:
 		return false, false
+	case r.Discouraged() || r.Availability == RevertUnavailable:
+		return false, true
+	case r.Unknown || r.Availability == RevertUnknown:
+		return false, false
+	default:
+		return r.Possible && (r.Safe == nil || *r.Safe), true
 	}
-	return s.Revert.Possible && (s.Revert.Safe == nil || *s.Revert.Safe), true
 }
 
 // Epochs is the epoch margin (KAFKA-20488): /controller_epoch + 1 - the largest epoch a

@@ -52,7 +52,7 @@ type collector struct {
 	quorum   quorumGauges
 	severity severityGauges
 
-	story, age, wayBack, stallNow               *prometheus.Desc
+	story, scheduled, age, wayBack, stallNow    *prometheus.Desc
 	notified, notNotified, givenUp              *prometheus.Desc
 	phase, runStatus, complete, gates, observed *prometheus.Desc
 	soakElapsed, soakRequired                   *prometheus.Desc
@@ -71,8 +71,9 @@ func newCollector(now func() time.Time) collector {
 		severity:      newSeverityGauges(),
 		now:           now,
 		story:         d("story_state", "1 for the current state of the migration, 0 for the other states.", "state"),
+		scheduled:     d("waiting_for_schedule", "1 while the migration waits only for its start time, a change window or another cluster, otherwise 0."),
 		age:           d("last_round_age_seconds", "Time since the latest poll of the cluster started."),
-		wayBack:       d("way_back_open", "1 if a revert to ZooKeeper is possible, otherwise 0."),
+		wayBack:       d("way_back_open", "1 if a revert to ZooKeeper is possible; 0 if it is on hold, not safe or not available."),
 		stallNow:      d("canary_stall_seconds", "Time for which the canary has been unable to write; 0 while writes succeed."),
 		notified:      d("notify_sent_total", "Notifications delivered to the receiver.", "receiver"),
 		notNotified:   d("notify_failures_total", "Failed attempts to deliver a notification.", "receiver"),
@@ -97,7 +98,7 @@ func newCollector(now func() time.Time) collector {
 
 // Describe is part of prometheus.Collector.
 func (c collector) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{c.story, c.age, c.wayBack, c.stallNow, c.notified, c.notNotified, c.givenUp, c.phase, c.runStatus, c.complete, c.gates, c.observed, c.soakElapsed, c.soakRequired,
+	for _, d := range []*prometheus.Desc{c.story, c.scheduled, c.age, c.wayBack, c.stallNow, c.notified, c.notNotified, c.givenUp, c.phase, c.runStatus, c.complete, c.gates, c.observed, c.soakElapsed, c.soakRequired,
 		c.sent, c.acked, c.lost, c.stall, c.metadataStall, c.margin, c.seq, c.scrapeError} {
 		out <- d
 	}
@@ -163,6 +164,7 @@ func (c collector) telling(s status.Status, gauge func(d *prometheus.Desc, v flo
 	for _, state := range status.StoryStates() {
 		gauge(c.story, flag(state == s.Story.State), string(state))
 	}
+	gauge(c.scheduled, flag(s.Hold != nil && s.Story.State == status.StoryWaiting && s.Story.Problem == ""))
 	if s.ObservedAt != nil {
 		gauge(c.age, c.now().Sub(*s.ObservedAt).Seconds())
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/schedule"
 	"migrator/internal/server/notify"
 )
 
@@ -32,5 +33,49 @@ func TestMetrics_ExportSeriesUsedByAlerts(t *testing.T) {
 	m.publish(func(s *status.Status) { s.Revert.Unknown = true })
 	if got := get(server, "/metrics").Body.String(); strings.Contains(got, "\nmigrator_way_back_open") {
 		t.Error("the revert metric has a sample although its value is unknown")
+	}
+}
+
+// sampleOf returns the value of a migration's gauge for a status, or "" if it has no sample.
+func sampleOf(t *testing.T, metric string, change func(*status.Status)) string {
+	m := waiting()
+	m.publish(change)
+	_, rest, _ := strings.Cut(get(newServer(t, m, func(*Options) {}), "/metrics").Body.String(), metric+`{migration="payments"} `)
+	value, _, _ := strings.Cut(rest, "\n")
+	return value
+}
+
+func TestMetrics_RevertFollowsItsAvailability(t *testing.T) {
+	for _, tt := range []struct {
+		revert status.Revert
+		want   string
+	}{
+		{status.Revert{Availability: status.RevertAvailable, Possible: true}, "1"},
+		{status.Revert{Availability: status.RevertAfterStep, Possible: true}, "1"},
+		{status.Revert{Availability: status.RevertAvailable, Software: "3.9.2"}, "0"},
+		{status.Revert{Availability: status.RevertOnHold, Possible: true}, "0"},
+		{status.Revert{Availability: status.RevertOnHold, Unknown: true}, "0"},
+		{status.Revert{Availability: status.RevertUnsafe, Unknown: true}, "0"},
+		{status.Revert{Availability: status.RevertUnknown, Possible: true}, ""}, // finalize is restarting a controller
+	} {
+		if got := sampleOf(t, "migrator_way_back_open", func(s *status.Status) { s.Revert = tt.revert }); got != tt.want {
+			t.Errorf("%+v: got %q, want %q", tt.revert, got, tt.want)
+		}
+	}
+}
+
+func TestMetrics_ScheduleDoesNotHideAProblem(t *testing.T) {
+	window := &schedule.Hold{Reason: schedule.Window}
+	for _, tt := range []struct {
+		hold    *schedule.Hold
+		problem status.ConditionID
+		want    string
+	}{{window, "", "1"}, {window, status.NodeDown, "0"}, {nil, "", "0"}} {
+		got := sampleOf(t, "migrator_waiting_for_schedule", func(s *status.Status) {
+			s.Hold, s.Story = tt.hold, status.Story{State: status.StoryWaiting, Problem: tt.problem}
+		})
+		if got != tt.want {
+			t.Errorf("%+v: got %q", tt, got)
+		}
 	}
 }
