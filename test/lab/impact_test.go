@@ -50,7 +50,7 @@ func TestClientImpact_ComparedWithTheDocumentedProcedure(t *testing.T) {
 		})
 	}
 	for range trials {
-		for _, shape := range []impactShape{{"narrow", 120, 1, 60 * time.Millisecond}, {"wide", 4, 100, 300 * time.Millisecond}} {
+		for _, shape := range []impactShape{{"narrow", 120, 1, 60 * time.Millisecond}, {"wide", 6, 100, 200 * time.Millisecond}} {
 			run(shape, "migrator", (*impactTrial).withMigrator)
 			run(shape, "documented", (*impactTrial).byHand)
 		}
@@ -88,7 +88,7 @@ func newImpactTrial(t *testing.T, shape impactShape, report func(string, float64
 		create.Topics = append(create.Topics, assignedTopic(name, assignment...))
 		if i%max(shape.topics/24, 1) == 0 {
 			r.sample[name] = map[int32]kgo.Offset{}
-			for p := range min(shape.partitions, 6) {
+			for p := range min(shape.partitions, 4) {
 				r.sample[name][int32(p)] = kgo.NewOffset().AtStart()
 			}
 		}

@@ -13,8 +13,14 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// drainSilence is how long dual write may make no progress before an election is given up.
-const drainSilence = 15 * time.Second
+const (
+	// drainSilence is how long dual write may make no progress before an election is given up.
+	drainSilence = 15 * time.Second
+	// shortBacklog is the delay of dual write that an election accepts.
+	shortBacklog = time.Second
+	// stagnantPasses without a shorter delay show that the cluster's own changes sustain the backlog.
+	stagnantPasses = 5
+)
 
 // Elect returns leadership to the preferred replicas.
 func (e *Executor) Elect(ctx context.Context, t Task) (Result, error) {
@@ -54,9 +60,30 @@ func (e *Executor) brokersAwaitDualWrite(ctx context.Context, t Task) (bool, err
 	return len(brokers) > 0, err
 }
 
-// drain waits until dual write has passed the current end of the metadata log. Kafka sends its
-// requests to the brokers right after it has recorded that offset.
 func (e *Executor) drain(ctx context.Context) error {
+	return untilShort(func() error { return e.passLogEnd(ctx) })
+}
+
+// untilShort repeats a wait for dual write, because a new backlog builds up during a long one.
+func untilShort(pass func() error) error {
+	var shortest time.Duration
+	for stagnant := 0; stagnant < stagnantPasses; stagnant++ {
+		begun := time.Now()
+		err := pass()
+		took := time.Since(begun)
+		if err != nil || took <= shortBacklog {
+			return err
+		}
+		if shortest == 0 || took < shortest {
+			shortest, stagnant = took, 0
+		}
+	}
+	return nil
+}
+
+// passLogEnd waits until dual write has passed the current end of the metadata log. Kafka sends its
+// requests to the brokers right after it has recorded that offset.
+func (e *Executor) passLogEnd(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
 	log, err := e.committedEnd(ctx)
