@@ -109,6 +109,8 @@ migrations:                      # one entry per cluster
 
     # Your own gate, run on this host before each batch. Only exit code 0 allows the restart.
     #   gates: {command: [/usr/local/bin/may-restart, "{ids}"]}
+    # Applications that hold the restarts and pause the soak if they stop. All others only warn.
+    #   gates: {critical_groups: [billing, "orders-*"], critical_topics: [payments]}
 
     soak:                        # required healthy time; mandatory for dual-write
       - {phase: load, duration: 0s}

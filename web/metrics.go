@@ -66,7 +66,22 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		}
 		out = append(out, card)
 	}
+	if s.Applications != nil {
+		out = append(out, applicationsCard(*s.Applications))
+	}
 	return out
+}
+
+func applicationsCard(a status.Applications) Metric {
+	card := Metric{Title: "Working applications"}
+	card.Value, card.Note = a.Describe()
+	switch {
+	case len(a.Open()) > 0:
+		card.Tone = "fail"
+	case a.Unknown == "" && a.Denied == 0 && a.Groups+a.Topics > 0:
+		card.Tone = "pass"
+	}
+	return card
 }
 
 // gateIs ignores a verdict that is normal for the current step.

@@ -66,6 +66,13 @@ func writeStatus(b *strings.Builder, s status.Status) {
 			b.WriteString("    " + drillText(run) + "\n")
 		}
 	}
+	if s.Applications != nil {
+		value, note := s.Applications.Describe()
+		fmt.Fprintf(b, "  working applications: %s\n", strings.TrimSuffix(strings.ToLower(value)+", "+note, ", "))
+		for _, incident := range s.Applications.Open() {
+			fmt.Fprintf(b, "    %s\n", incident)
+		}
+	}
 	if s.Canary != nil {
 		fmt.Fprintf(b, "  canary: %d sent, %d acknowledged, %d lost%s, longest stall %.0f ms\n", s.Canary.Sent, s.Canary.Acked, s.Canary.Lost, unchecked(*s.Canary), s.Canary.LongestStallMS)
 		if probes := s.Canary.Describe(); probes != "" {

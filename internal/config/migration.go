@@ -136,6 +136,11 @@ func (c *checker) judging(at string, raw rawMigration, m *Migration) {
 	if g.Command.set {
 		m.Gates.Command = c.command(at+".gates.command", g.Command, []string{"{ids}"}, "gates.command supports only {ids}")
 	}
+	if c.boolean(at+".gates.command_in_soak", g.CommandInSoak, &m.Gates.CommandInSoak); m.Gates.CommandInSoak && !g.Command.set {
+		c.addMissing(at+".gates.command", "the command that gates.command_in_soak runs")
+	}
+	m.Gates.CriticalGroups = c.namesOrPrefixes(at+".gates.critical_groups", g.CriticalGroups)
+	m.Gates.CriticalTopics = c.namesOrPrefixes(at+".gates.critical_topics", g.CriticalTopics)
 	var seen []cluster.Phase
 	for i, s := range raw.Soak {
 		here := fmt.Sprintf("%s.soak[%d]", at, i)
@@ -169,6 +174,16 @@ func (c *checker) judging(at string, raw rawMigration, m *Migration) {
 		}
 		m.Soaks[known] = soak
 	}
+}
+
+func (c *checker) namesOrPrefixes(at string, raw texts) []string {
+	names, _ := c.list(at, raw.listed(), `[billing, "orders-*"]`)
+	for i, name := range names {
+		if strings.Contains(strings.TrimSuffix(name, "*"), "*") {
+			c.add(fmt.Sprintf("%s[%d]", at, i), "%q: write a name, or a prefix with one * at its end", name)
+		}
+	}
+	return names
 }
 
 func (c *checker) drill(at string, raw rawMigration, m *Migration) {

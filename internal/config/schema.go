@@ -44,6 +44,10 @@ type rawMigration struct {
 		SyncTimeout  text  `yaml:"sync_stall_timeout"`
 		MaxFactAge   text  `yaml:"max_fact_age"`
 		Command      texts `yaml:"command"`
+
+		CommandInSoak  text  `yaml:"command_in_soak"`
+		CriticalGroups texts `yaml:"critical_groups"`
+		CriticalTopics texts `yaml:"critical_topics"`
 	} `yaml:"gates"`
 	Soak []struct {
 		Phase    text `yaml:"phase"`

@@ -255,6 +255,10 @@ type Gates struct {
 	// Command is the operator's own, on this machine, before each batch: 0 lets it go, 1
 	// holds it, anything else says nothing. {ids} are the nodes of the batch.
 	Command []string
+	// CommandInSoak also runs it during a soak, without nodes.
+	CommandInSoak bool `json:",omitempty"`
+	// CriticalGroups and CriticalTopics are names, or prefixes that end in *.
+	CriticalGroups, CriticalTopics []string `json:",omitempty"`
 }
 
 // Soak is a required healthy time in a phase.

@@ -14,6 +14,7 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -69,6 +70,7 @@ type Situation struct {
 	Inventory cluster.Inventory
 	Course    Course
 	Edits     map[int32]gates.Edit
+	Traffic   traffic.Summary
 	// Offer is what was built of the plan that Offered names, or why it could not be.
 	Offer    *plan.Plan
 	OfferWhy string

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"migrator/internal/kafka/facts"
-	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
@@ -47,7 +46,7 @@ func (c Clock) judgeSoak(j gates.Judgement, snap facts.Snapshot, limits plan.Lim
 	out := soakVerdict{election: leader.Result == gates.Fail}
 	texts, names := map[effect][]string{}, []string{}
 	for _, v := range j.Verdicts {
-		if v.Result == gates.Pass || !slices.Contains(catalog.Soak(), v.Gate) {
+		if v.Result == gates.Pass || !slices.Contains(v.Sets, SoakSet) {
 			continue
 		}
 		e := pauses

@@ -36,7 +36,7 @@ func TestATolerantSoakResetsOnlyForWhatSpeaksAgainstDualWrite(t *testing.T) {
 			if tt.electedAgo > 0 {
 				c.Soak = record.Soak{Elections: []time.Time{moment.Add(-tt.electedAgo)}}
 			}
-			j := gates.Judgement{Verdicts: []gates.Judged{{Verdict: gates.Verdict{Gate: tt.gate, Result: gates.Fail, Lagging: tt.lagging}, Since: moment.Add(-tt.failing)}}}
+			j := gates.Judgement{Verdicts: []gates.Judged{{Verdict: gates.Verdict{Gate: tt.gate, Result: gates.Fail, Lagging: tt.lagging}, Sets: []string{SoakSet}, Since: moment.Add(-tt.failing)}}}
 			snap := facts.Snapshot{CanaryStats: facts.Known(facts.Canary{Client: facts.Client{Lost: tt.lost}}, "test", moment)}
 			if v := c.judgeSoak(j, snap, limits, moment); (v.reset != "") != tt.wantedReset || (v.hold != "") == tt.wantedReset {
 				t.Errorf("%+v", v)

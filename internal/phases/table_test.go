@@ -97,6 +97,7 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 		use("step "+s.ID, s.Done)
 	}
 	use("the soak", catalog.Soak())
+	use("with applications", []string{gates.Applications, gates.CriticalApplications})
 	use("the clock", restarting)
 	use("the alarms", Alarms())
 	for _, p := range cluster.Phases() {

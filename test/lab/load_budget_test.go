@@ -9,7 +9,11 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"golang.org/x/sync/errgroup"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kafkaread"
@@ -73,6 +77,65 @@ func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
 		}
 		op.measureLoad(c, batch[0], 10*topics)
 	}
+	op.kill()
+	op.measureListOffsets(live, lists.Without(c.BrokerIDs(), batch)[0])
+}
+
+// measureListOffsets gives the cost of the part of a sample that the stand-ins do not answer.
+func (op *operator) measureListOffsets(live *kafkaread.Brokers, broker int32) {
+	const count, rounds = 500, 400
+	t, client := op.t, op.plainClient()
+	create := kmsg.CreateTopicsRequest{TimeoutMillis: 120_000, Topics: []kmsg.CreateTopicsRequestTopic{assignedTopic("hosted", slices.Repeat([][]int32{{broker}}, count)...)}}
+	if _, err := create.RequestWith(t.Context(), client); err != nil {
+		t.Fatal(err)
+	}
+	var partitions []*facts.Partition
+	for p := range int32(count) {
+		partitions = append(partitions, &facts.Partition{Topic: "hosted", Partition: p})
+	}
+	answers := func() bool {
+		ends, err := live.EndOffsets(t.Context(), op.c.Bootstrap()[broker-1], partitions)
+		return err == nil && len(ends) == count
+	}
+	op.until("the broker leads the partitions", 3*time.Minute, answers)
+	before := brokerTicks(t, op.c)[broker-1]
+	for range rounds {
+		if !answers() {
+			t.Fatal("an end offset is missing")
+		}
+	}
+	t.Logf("figure: ListOffsets costs the broker %.1f µs for each partition", (brokerTicks(t, op.c)[broker-1]-before)*10_000/count/rounds)
+}
+
+func (op *operator) plainClient() *kgo.Client {
+	client, err := kgo.NewClient(kgo.SeedBrokers(op.c.Bootstrap()...), kgo.RequestTimeoutOverhead(5*time.Second))
+	if err != nil {
+		op.t.Fatal(err)
+	}
+	op.t.Cleanup(client.Close)
+	return client
+}
+
+// commitGroups gives each group the 40 partitions of four topics.
+func (op *operator) commitGroups(count int) {
+	client := op.plainClient()
+	var commits errgroup.Group
+	commits.SetLimit(50)
+	for g := range count {
+		commits.Go(func() (err error) {
+			topic := func(i int) string { return fmt.Sprint("topic-", 4*g+i) }
+			for range 60 { // a coordinator may not know the topics yet
+				if err = commitOffsets(op.t.Context(), client, fmt.Sprint("group-", g), 10, topic(0), topic(1), topic(2), topic(3)); err == nil {
+					break
+				}
+				time.Sleep(time.Second)
+			}
+			return err
+		})
+	}
+	if err := commits.Wait(); err != nil {
+		op.t.Fatal(err)
+	}
 }
 
 // measureLoad compares the servers with and without the service.
@@ -84,10 +147,11 @@ func (op *operator) measureLoad(c *lab.Cluster, standIn int32, partitions int) {
 		})
 	}
 	op.drive(10*time.Minute, waits)
+	op.commitGroups(partitions / 40)
 	measureServers(op.t, c, 20*time.Second)                  // the brokers compile and collect after the new topics
 	requests, cpu := measureServers(op.t, c, 63*time.Second) // seven polls at the larger size
-	if s := op.status(); !waits(s) {
-		op.t.Fatalf("the service no longer waits for the batch: %+v", s.Story)
+	if s := op.status(); !waits(s) || s.Applications.Unknown != "" {
+		op.t.Fatalf("the service no longer waits for the batch and reads the offsets: %+v, %+v", s.Story, s.Applications)
 	}
 	op.kill()
 	idleRequests, idleCPU := measureServers(op.t, c, 30*time.Second)

@@ -53,7 +53,7 @@ groups:
 
   - name: operations
     tier: area
-    suites: [migration, small-clusters, members, disks, adaptive, full-sync, churn, reload, standby, fleet, handover]
+    suites: [migration, small-clusters, members, applications, disks, adaptive, full-sync, churn, reload, standby, fleet, handover]
     covers:
       - cmd/migrator
       - "!cmd/migrator/quorum*"
@@ -67,6 +67,7 @@ groups:
       - internal/engine/orchestrate/reload.go
       - internal/kafka/churn
       - internal/kafka/kafkaadmin
+      - internal/kafka/traffic
       - internal/kafka/zksync
       - internal/phases/emptied.go
       - internal/phases/gates/emptied.go
@@ -406,6 +407,12 @@ suites:
       - TestAccept_EditsSurviveARestartAndARevert
       - TestMembers_AddReplaceAndRemoveInEveryPhase
       - TestTenants_ChangesAndDeletionsInEveryPhase
+
+  - name: applications
+    prepare: sh test/nightly/tools.sh kcat:kcat
+    package: test/lab
+    tests:
+      - TestApplications_KeepWorkingAndAHangIsNamed
 
   - name: disks
     package: test/lab

@@ -88,7 +88,11 @@ func (q *Quorum) runGateCommand(ctx context.Context, id int32) error {
 	if len(argv) == 0 || q.Emergency {
 		return nil
 	}
-	return runLocal(ctx, gateCommandLimit, argv, nil)
+	return runLocal(ctx, gateCommandLimit, argv, planner.GateVariables(q.hookEnv(), false))
+}
+
+func (q *Quorum) hookEnv() []string {
+	return planner.HookVariables(q.Cluster.Name, "quorum-"+q.Plan.Verb, q.Plan.Aborts != "", q.Plan.LastPlan)
 }
 
 // runHook runs a hook, if it is configured. The failure of an optional hook is returned as a warning.
@@ -100,7 +104,7 @@ func (q *Quorum) runHook(ctx context.Context, name string, argv []string, option
 	if optional = optional || q.Emergency; optional {
 		limit = min(limit/2, optionalHookLimit)
 	}
-	err = runLocal(ctx, limit, argv, planner.HookVariables(q.Cluster.Name, "quorum-"+q.Plan.Verb, q.Plan.Aborts != "", q.Plan.LastPlan))
+	err = runLocal(ctx, limit, argv, q.hookEnv())
 	switch {
 	case err == nil:
 		return "", nil

@@ -2,12 +2,14 @@ package observe
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/config/secrets"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote"
 )
@@ -18,24 +20,29 @@ const (
 	gateCommandTimeout  = time.Minute
 )
 
-// gateCommandReads returns the read that runs gates.command for the next batch.
+// gateCommandReads returns the read that runs gates.command for the next batch, or for the soak.
 func (o *Observer) gateCommandReads(ctx context.Context, want Want) []read {
-	if len(want.Own) == 0 {
+	if len(want.OwnEnv) == 0 {
 		return nil
+	}
+	if !slices.Equal(o.ownEnv, want.OwnEnv) {
+		o.ownEnv = want.OwnEnv
+		o.own.discard(o.deps.Now()) // the cached result applies to another plan
 	}
 	if !slices.Equal(o.ownAbout, want.Own) {
 		o.ownAbout = slices.Clone(want.Own)
 		o.own.forget() // the cached result applies to another batch
 	}
 	batch := o.ownAbout
-	first := o.own.refresh(ctx, o, gateCommandSource, gateCommandInterval, gateCommandTimeout, func(ctx context.Context) (facts.Own, error) { return o.runGateCommand(ctx, batch) })
+	first := o.own.refresh(ctx, o, gateCommandSource, gateCommandInterval, gateCommandTimeout, func(ctx context.Context) (facts.Own, error) { return o.runGateCommand(ctx, batch, want.OwnEnv), nil })
 	return []read{taken(o, &o.own, gateCommandSource, first, func(s *facts.Snapshot, f facts.Fact[facts.Own]) { s.Own = f })}
 }
 
-func (o *Observer) runGateCommand(ctx context.Context, batch []int32) (facts.Own, error) {
+// runGateCommand gives the exit code -1 to a command that has not returned one in time.
+func (o *Observer) runGateCommand(ctx context.Context, batch []int32, env []string) facts.Own {
 	argv := slices.Clone(o.m.Gates.Command)
 	if len(argv) == 0 {
-		return facts.Own{Batch: batch, Said: "migrations.yaml no longer specifies a command"}, nil
+		return facts.Own{Batch: batch, Said: "migrations.yaml no longer specifies a command"}
 	}
 	ids := make([]string, len(batch))
 	for i, id := range batch {
@@ -44,9 +51,13 @@ func (o *Observer) runGateCommand(ctx context.Context, batch []int32) (facts.Own
 	for i, a := range argv {
 		argv[i] = strings.ReplaceAll(a, "{ids}", strings.Join(ids, ","))
 	}
-	res, err := remote.NewLocal().Run(ctx, argv)
+	begun := o.deps.Now()
+	res, err := (&remote.Local{Redact: secrets.Redact, Env: env}).Run(ctx, argv)
+	if limit := o.m.Gates.MaxFactAge; err == nil && limit > 0 && o.deps.Now().Sub(begun) > limit {
+		err = fmt.Errorf("it took longer than gates.max_fact_age (%s)", limit)
+	}
 	if err != nil {
-		return facts.Own{}, err
+		return facts.Own{Batch: batch, Exit: -1, Said: cause(err)}
 	}
 	output := strings.TrimSpace(res.Stderr)
 	if output == "" {
@@ -55,5 +66,5 @@ func (o *Observer) runGateCommand(ctx context.Context, batch []int32) (facts.Own
 	if output == "" {
 		output = "no output"
 	}
-	return facts.Own{Batch: batch, Exit: res.Exit, Said: sanitize.Line(output)}, nil
+	return facts.Own{Batch: batch, Exit: res.Exit, Said: sanitize.Line(output)}
 }

@@ -10,12 +10,12 @@ import (
 
 func TestGateCommand_RunsForEachBatch(t *testing.T) {
 	m := threeAndThree()
-	m.Gates.Command = []string{"sh", "-c", `echo "of $0"; test "$0" != 2,3`, "{ids}"}
+	m.Gates.Command = []string{"sh", "-c", `echo "$MIGRATOR_PLAN of $0"; test "$0" != 2,3`, "{ids}"}
 	o := newObserver(m, Deps{}, healthy())
 	resultFor := func(batch ...int32) facts.Own {
 		t.Helper()
 		for {
-			f := o.Round(t.Context(), Want{Own: batch}).Own
+			f := o.Round(t.Context(), Want{Own: batch, OwnEnv: []string{"MIGRATOR_PLAN=load"}}).Own
 			result, ok := f.Get()
 			if !ok {
 				t.Fatal(f.Cause())
@@ -26,10 +26,10 @@ func TestGateCommand_RunsForEachBatch(t *testing.T) {
 			runtime.Gosched() // the command runs in the background
 		}
 	}
-	if got := resultFor(1); got.Exit != 0 || got.Said != "of 1" {
+	if got := resultFor(1); got.Exit != 0 || got.Said != "load of 1" {
 		t.Errorf("result for broker 1: %+v", got)
 	}
-	if got := resultFor(2, 3); got.Exit != 1 || got.Said != "of 2,3" {
+	if got := resultFor(2, 3); got.Exit != 1 || got.Said != "load of 2,3" {
 		t.Errorf("result for brokers 2 and 3: %+v", got)
 	}
 	if f := o.Round(t.Context(), Want{}).Own; f.Known() {

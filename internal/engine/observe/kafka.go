@@ -21,6 +21,8 @@ func openBrokers(b *kafkaread.Brokers) brokersSource {
 		absentAt:       b.AbsentAt,
 		minISR:         b.MinISR,
 		logSizes:       b.LogSizes,
+		endOffsets:     b.EndOffsets,
+		groups:         b.Groups,
 		sendDeprecated: b.SendDeprecated,
 		reassigning:    b.Reassignments,
 		api: func(ctx context.Context, _ int32, address string) (facts.API, error) {

@@ -143,6 +143,10 @@ func (o *Observer) keptReads(ctx context.Context, want Want) []read {
 		}
 		reads = append(reads, taken(o, &o.size, sizeSource, first, func(s *facts.Snapshot, f facts.Fact[facts.ZKSize]) { s.ZKSize = f }))
 	}
+	if want.ZKCommits {
+		first := o.zkCommits.refresh(ctx, o, zkCommitsSource, zkCommitsEvery, preflightLimit, o.sources.zk.commits)
+		reads = append(reads, taken(o, &o.zkCommits, zkCommitsSource, first, func(s *facts.Snapshot, f facts.Fact[facts.ZKCommits]) { s.ZKCommits = f }))
+	}
 	if want.WayBack {
 		o.notices.refresh(ctx, o, noticesSource, wayBackEvery, scanLimit, o.sources.zk.notices)
 		reads = append(reads, taken(o, &o.notices, noticesSource, nil, func(s *facts.Snapshot, f facts.Fact[int]) { s.Notices = f }))

@@ -66,6 +66,10 @@ type Want struct {
 	Lines      []int32 // nodes whose logs are followed from their mark on
 	Kept       []int32 // nodes whose copies of earlier files are read
 	Own        []int32 // the batch that the operator's own command is asked about
+	// OwnEnv is the environment of that command, which runs if it is set. A soak has no batch.
+	OwnEnv []string
+	// Offsets samples the applications' progress, and ZKCommits the offsets that are stored in ZooKeeper.
+	Offsets, ZKCommits bool
 	// Scram selects the SCRAM credentials that brokers are asked for.
 	Scram ScramQuery
 	// Machines are the nodes whose machine is looked at again (running command,
@@ -103,6 +107,8 @@ type Observer struct {
 	dynamic    kept[map[string]map[string]*string]
 	size       kept[facts.ZKSize]
 	notices    kept[int]
+	offsets    offsetSampler
+	zkCommits  kept[facts.ZKCommits]
 	refused    kept[[]string]
 	finding    kept[facts.Preflight]
 	own        kept[facts.Own]
@@ -119,6 +125,7 @@ type Observer struct {
 	seen      facts.Snapshot // machine facts of earlier rounds
 	// ownAbout is the batch that the operator's own command was asked about.
 	ownAbout []int32
+	ownEnv   []string
 	absent   map[string]time.Time // since when brokers do not know a topic that exists
 	deleted  map[topicKey]bool    // topics that remain only in a broker's metadata cache
 }
@@ -209,6 +216,7 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 	o.learnTopics(ctx, &s)
 	o.dateDeletions(ctx, &s)
 	markReassignments(&s)
+	o.sampleOffsets(ctx, &s, want)
 	o.measureCatchUp(ctx, &s, want)
 	o.watchClients(ctx, &s, want)
 	o.mayGoBack(ctx, &s, want)

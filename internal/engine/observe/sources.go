@@ -7,6 +7,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
 )
@@ -35,6 +36,7 @@ type zookeeperSource struct {
 	names         func(context.Context) ([]string, error)                           // of all topics
 	topics        func(context.Context) (facts.ZKTopics, error)
 	topicConfigs  func(context.Context) (topicConfigs, error)
+	commits       func(context.Context) (facts.ZKCommits, error)
 	size          func(context.Context) (facts.ZKSize, error)
 	dynamic       func(context.Context) (map[string]map[string]*string, error) // settings of brokers
 	notices       func(context.Context) (int, error)                           // of changed settings
@@ -53,6 +55,8 @@ type brokersSource struct {
 	settings       func(ctx context.Context, id int32, address string) ([]facts.Setting, error)
 	logDirs        func(ctx context.Context, address string) ([]string, error)
 	scram          func(ctx context.Context, address string, users []string) (facts.ScramUsers, error)
+	endOffsets     func(ctx context.Context, address string, partitions []*facts.Partition) ([]kafkaread.PartitionOffset, error)
+	groups         func(ctx context.Context, address string, wanted func(string) bool) (map[string]*kafkaread.Group, error)
 	sendDeprecated func(ctx context.Context, address string) error
 }
 

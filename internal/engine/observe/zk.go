@@ -55,6 +55,7 @@ func openZooKeeper(r *zkread.Reader, protocol string) zookeeperSource {
 		},
 		topicConfigs: func(ctx context.Context) (topicConfigs, error) { return r.Configs(ctx, zkread.TopicConfigs) },
 		size:         (&sizeMeter{count: r.Counts, roundTrips: r.RoundTrips}).measure,
+		commits:      func(ctx context.Context) (facts.ZKCommits, error) { return scanZKCommits(ctx, r) },
 		names:        r.TopicNames,
 		notices:      r.Notices,
 		refused:      func(ctx context.Context, seen facts.Snapshot) ([]string, error) { return DeniedWrites(ctx, r, seen) },

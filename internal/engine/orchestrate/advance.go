@@ -62,7 +62,7 @@ func (c *commander) handleImmediately(r request) (error, bool) {
 	case r.Verb == Revert, r.Verb == Node:
 		return nil, false
 	case r.Verb == Drill:
-		return refuse("plan-runs", 3, "the plan %s is running and performs its own drills", run.Plan.Goal()), true
+		return refuse("plan-runs", 3, "the plan %s is running: run the drill after it has ended", run.Plan.Called()), true
 	}
 	return c.refuseWhileRunning(), true
 }

@@ -8,6 +8,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/planner"
@@ -35,13 +36,14 @@ type evaluator struct {
 	planned      planned
 	kept         *kraftlog.Image // the last known metadata image, for a revert
 	memo         planner.Memo
+	watch        *traffic.Watch
 
 	partitionCount int // last known value
 }
 
 func newEvaluator(shared *env, rec *recorder) *evaluator {
 	limits := shared.cfg.Gates
-	return &evaluator{env: shared, rec: rec,
+	return &evaluator{env: shared, rec: rec, watch: traffic.New(limits.CriticalGroups, limits.CriticalTopics),
 		Situation: phases.Situation{Located: phases.Located{Why: "the cluster has not been polled yet"}, StepTimeout: limits.StepTimeout,
 			PollInterval: limits.PollInterval, MaxFactAge: limits.MaxFactAge, SoakOfLoad: shared.cfg.Soak(cluster.Load)},
 		progress: progress{at: shared.deps.Now()}} // service downtime does not count toward a timeout
@@ -71,6 +73,7 @@ func (e *evaluator) see(s facts.Snapshot, now time.Time) {
 	e.LogsLoaded = e.progress.batch.loadedAt
 	e.checkPlanFit(s)
 	e.cacheImage(s)
+	e.watchTraffic(now)
 }
 
 // judge evaluates the gates, once for each combination of snapshot and state.
@@ -105,7 +108,12 @@ func (e *evaluator) judge() {
 }
 
 func (e *evaluator) gateSets() []gates.Set {
-	return append(phases.Sets(e.rec.state, e.Snapshot, e.rec.inv, e.Ahead, e.cfg.Gates.GoodPolls), e.Course.Sets(e.rec.state, e.cfg.Gates.GoodPolls)...)
+	sets := append(phases.Sets(e.rec.state, e.Snapshot, e.rec.inv, e.Ahead, e.cfg.Gates.GoodPolls), e.Course.Sets(e.rec.state, e.cfg.Gates.GoodPolls)...)
+	if len(e.Traffic.Critical)+len(e.Traffic.Incidents) == 0 && !e.cfg.Gates.CommandInSoak {
+		return sets
+	}
+	step, _, _ := e.upcomingStep()
+	return phases.WithApplicationGates(sets, e.rec.state, step, e.cfg.Gates, e.Traffic)
 }
 
 // leaveZooKeeper removes the dependency on ZooKeeper from the snapshot of a finished migration.

@@ -25,6 +25,7 @@ func (m *Machine) loop(ctx context.Context) error {
 		m.run.endBusy()
 		m.rec.stopClock()
 		m.incidents.flush()
+		m.traffic.record(true)
 		m.canary.close()
 		m.saveSeries()
 		m.cmds.refusePending()
@@ -94,6 +95,7 @@ func (m *Machine) turn(ctx, watching context.Context) {
 	if m.cmds.answerPending() {
 		m.run.decide(ctx)
 	}
+	m.traffic.record(m.rec.state.Finished)
 	m.run.report()
 	m.run.marks.expire()
 	m.canary.runCanary(ctx)

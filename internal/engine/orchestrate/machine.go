@@ -150,6 +150,7 @@ type Machine struct {
 	reboots *rebootCheck // finds nodes that would not start after a reboot
 
 	incidents incidentLog
+	traffic   trafficLog
 	board     *board
 	chart     chart
 	failure   *failure
@@ -179,6 +180,7 @@ func newMachine(cfg config.Migration, deps Deps) *Machine {
 	m.poll = &poller{env: m.env, snapshots: make(chan facts.Snapshot), kick: make(chan struct{}, 1)}
 	m.rec = &recorder{env: m.env, state: record.New(), halted: m.failure.halted}
 	m.eval = newEvaluator(m.env, m.rec)
+	m.traffic = trafficLog{eval: m.eval}
 	m.canary = &canaryRunner{env: m.env, rec: m.rec, eval: m.eval}
 	m.run = &runner{env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, canary: m.canary,
 		busy: map[string]*inFlight{}, results: make(chan performed), marks: logMarker{observer: deps.Observer, done: make(chan logMarks, 1)}}
@@ -213,6 +215,7 @@ func New(cfg config.Migration, deps Deps) (*Machine, error) {
 	}
 	m.run.inherited = state.Section() == plan.HandoverSection
 	m.incidents = newIncidentLog(m.rec)
+	m.eval.restoreTraffic()
 	m.loadSeries()
 	// Who asks before the loop runs gets an answer that explains itself.
 	m.run.decision = phases.Decide(state, m.run.situation(), deps.Now())

@@ -12,6 +12,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -126,7 +127,7 @@ func (r *searchRun) follower(c searchCase) func(record.Kind, record.Body, bool) 
 		if written {
 			r.track(b)
 		}
-		if passed.Load() || kind == record.KindCanary || kind == record.KindSoakClock {
+		if passed.Load() || kind == record.KindCanary || kind == record.KindTraffic || kind == record.KindSoakClock {
 			return
 		}
 		waits := b.Scheduled != nil || b.Agreed != nil
@@ -303,6 +304,12 @@ func (r *searchRun) repair() {
 		return
 	}
 	r.note("repair")
+	if r.scenario.critical && r.c.ApplicationHangs() {
+		if st := r.status(); len(st.BrokersIn(cluster.KRaft)) > 1 || !warnsOfApplication(st) {
+			r.c.Violate(simcluster.RuleProgress, "a critical group hangs, but the roll has continued or there is no warning: %s", st.Detail)
+		}
+		r.c.StartApplication()
+	}
 	r.c.Restore()
 	for _, id := range r.c.Obligations().Stopped {
 		if r.hostLost && r.orders().Revert { // no retry starts the node of a plan that was replaced

@@ -21,6 +21,11 @@ const (
 
 // decisionEvents make a decision, or change the situation in which one was made. See searchThemes.
 var decisionEvents = []event{
+	{name: "consumer-hangs", class: otherEvent, apply: func(r *searchRun) bool {
+		r.delayRepair(2 * lastingTrouble)
+		r.c.HangApplication(r.subject())
+		return true
+	}},
 	{name: "override", verb: orchestrate.Advance, apply: (*searchRun).overrideFailure},
 	{name: "override-withdrawn", verb: orchestrate.Withdraw, apply: (*searchRun).withdrawOverrides},
 	{name: "fault-recurs", apply: (*searchRun).repeatFailure},

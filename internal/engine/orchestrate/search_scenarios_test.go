@@ -36,6 +36,7 @@ type scenario struct {
 	// manualUntil is the plan before which an operator has migrated the cluster by hand.
 	manualUntil string
 	overruns    bool // a running plan does not wait for the next change window
+	critical    bool // the simulated application runs, and is marked as critical
 	themed      bool // only searchThemes select its events
 
 	once    sync.Once
@@ -94,6 +95,7 @@ func themedScenarios() []*scenario {
 	prepared := func(r *searchRun) bool { r.c.ConfigureLike(spareBroker, 1); return true }
 	all := []*scenario{
 		{name: "member-roll", plan: "hybrid", kind: plan.Roll, options: four},
+		{name: "critical-roll", plan: "hybrid", kind: plan.Roll, critical: true},
 		{name: "member-soak", plan: "dual-write", kind: plan.SoakEnd, options: four},
 		{name: "finalize-hook", plan: "finalize", kind: plan.Freeze, options: simcluster.Options{Hooks: true, HookTime: 5 * time.Second}, overruns: true},
 		{name: "first-approval", plan: "finalize", approvals: 2},
@@ -119,6 +121,9 @@ func themedScenarios() []*scenario {
 func (s *scenario) migration(c *simcluster.Cluster) config.Migration {
 	m := c.Migration()
 	m.Approvals = s.approvals
+	if s.critical {
+		m.Gates.CriticalGroups = []string{"billing"}
+	}
 	m.Nodes = slices.DeleteFunc(slices.Clone(m.Nodes), func(n config.Node) bool { return s.unlisted && n.ID == spareBroker })
 	return m
 }
@@ -146,6 +151,9 @@ func (s *scenario) prepare(t *testing.T) {
 		h.reach(isOffered(s.manualUntil))
 		h.end()
 		c.AsIfByHand(omittedByHand)
+	}
+	if s.critical {
+		c.StartApplication()
 	}
 	c.Audit()
 	if s.unlisted {

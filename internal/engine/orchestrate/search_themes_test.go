@@ -33,6 +33,7 @@ var searchThemes = []theme{
 	{"soak finalize-hook leave", "foreign-digest", "pause"},
 	{"raise retire leave", "abandon skip", "pause kill"},
 	{"load-roll", "repair", "topic-id-lost"},
+	{"critical-roll", "consumer-hangs", "kill takeover pause revert stop-lost"},
 	{"copy", "rehearsal", "pause kill"},
 }
 

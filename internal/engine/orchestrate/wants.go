@@ -12,6 +12,7 @@ import (
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/restartorder"
 )
 
@@ -163,6 +164,11 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		w.Topics = true // a topic config or a quota may be the cause of the fault
 	}
 	w.Settings, w.Own = e.staleConfigBrokers(), e.gateCommandBatch()
+	if inSoak := e.cfg.Gates.CommandInSoak && phases.Soaking(e.rec.state); inSoak || len(w.Own) > 0 {
+		w.OwnEnv = planner.GateVariables(planner.HookEnv(e.cfg, e.rec.state.Run.Plan), inSoak)
+	}
+	w.Offsets = !e.rec.state.Finished
+	w.ZKCommits = e.rec.state.Run == nil && (e.rec.state.Phase == cluster.Load || e.rec.state.Phase == cluster.Hybrid)
 	logSources := slices.Clone(e.rec.inv.Controllers)
 	if e.rec.state.Run != nil && e.rec.state.Run.Plan.Revert {
 		logSources = append(logSources, e.rec.inv.Brokers...)

@@ -111,7 +111,7 @@ func Build(in Input) Status {
 	s.ClientStall, s.PlannedStall = clientStallOf(in), stallIsPlanned(&in)
 	s.Window, s.Overrides = windowOf(in), overridesOf(in.State)
 	s.Quorum, s.ZooKeeper = quorumOf(&in), zooKeeperOf(in)
-	s.Partitions = countPartitions(&in.Snapshot)
+	s.Partitions, s.Applications = countPartitions(&in.Snapshot), applicationsOf(&in)
 	if catchUp, ok := in.Snapshot.CatchUp.Get(); ok {
 		s.CatchUp = &catchUp
 	}
@@ -293,7 +293,7 @@ func matters(in Input, v gates.Judged) bool {
 		return true
 	}
 	return slices.ContainsFunc(v.Sets, func(key string) bool {
-		return key == phases.WatchSet || key == phases.RevertSet || key == phases.EnterKey(in.Decision.Offer.Called())
+		return key == phases.WatchSet || key == phases.RevertSet || key == phases.IncidentSet || key == phases.EnterKey(in.Decision.Offer.Called())
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -43,7 +44,8 @@ func failingGates(in *Input, found []Problem) []Problem {
 	var out []Problem
 	for _, v := range in.Judgement.Verdicts {
 		starting := in.State.Finished && in.Now.Sub(v.Since) < minSlowDuration // after the migration, operators restart nodes as they like
-		if v.Result != gates.Fail || !matters(*in, v) || later(in, v) || underWay(in, v) || starting || slices.Contains(in.lagging().Gates, v.Gate) {
+		described := slices.ContainsFunc(in.Traffic.Incidents, func(i traffic.Incident) bool { return i.Open() && gates.GateOfIncident(i) == v.Gate })
+		if v.Result != gates.Fail || described || !matters(*in, v) || later(in, v) || underWay(in, v) || starting || slices.Contains(in.lagging().Gates, v.Gate) {
 			continue
 		}
 		p := gateProblem(in, v.Verdict)
@@ -187,9 +189,9 @@ func loggedFaults(in *Input) (text string, id int32) {
 }
 
 // unknownFor is how long a gate may be unknown before that is news. Some gates read all of
-// ZooKeeper first, which takes minutes on a large cluster.
+// ZooKeeper first, which takes minutes on a large cluster, and one waits for a rebalance.
 func unknownFor(gate string) time.Duration {
-	if slices.Contains([]string{gates.Preflight, gates.PreflightUse, gates.Parity, gates.StoresAgree}, gate) {
+	if slices.Contains([]string{gates.Preflight, gates.PreflightUse, gates.Parity, gates.StoresAgree, gates.CriticalApplications}, gate) {
 		return 10 * time.Minute
 	}
 	return 45 * time.Second

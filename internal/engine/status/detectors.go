@@ -59,6 +59,7 @@ func detectors() []detector {
 		{id: SafetyAlarm, title: "a safety alarm", find: findSafetyAlarms, describe: describeSafetyAlarms},
 		{check: missingVoters},
 		{id: NodeDown, title: "a node failure", delay: raiseAfter, find: findDownNodes, early: failedNodes, describe: describeDownNodes},
+		{id: ApplicationStopped, title: "a stopped application", find: findStoppedApplications, describe: describeStoppedApplications},
 		{id: FileEdited, title: "an edited file", delay: raiseAfter, find: findHarmlessEdits, early: harmlessEdits, describe: describeHarmlessEdits},
 		{check: longSync},
 		{check: staleQuotas},

@@ -68,6 +68,7 @@ type Status struct {
 	Partitions    *int              `json:"partitions,omitempty"`
 	CatchUp       *facts.CatchUp    `json:"catch_up,omitempty"` // while a plan runs and a live broker is out of an ISR
 	Quorum        *quorum.Summary   `json:"quorum"`             // null while the cluster does not depend on one
+	Applications  *Applications     `json:"applications,omitempty"`
 	Soak          *Soak             `json:"soak"`
 	Drill         *Drill            `json:"drill"`
 	Revert        Revert            `json:"revert"`

@@ -39,6 +39,7 @@ const (
 	StepSlow             ConditionID = "step-slow"
 	SoakStalled          ConditionID = "soak-stalled"
 	MirrorBehind         ConditionID = "mirror-behind"
+	ApplicationStopped   ConditionID = "application-stopped"
 	ServiceDown          ConditionID = "service-down"
 )
 
@@ -46,13 +47,13 @@ const (
 // warning, and a cause before its effects.
 func ConditionIDs() []ConditionID {
 	return []ConditionID{MigrationBroken, ClusterUnmanaged, SectionInterrupted, QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR,
-		CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm, NodeDown, FileEdited, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind, ServiceDown}
+		CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm, NodeDown, ApplicationStopped, FileEdited, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind, ServiceDown}
 }
 
 // Severity is fixed for each kind of condition.
 func (id ConditionID) Severity() Severity {
 	switch id {
-	case NodeDown, FileEdited, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind, ServiceDown:
+	case NodeDown, ApplicationStopped, FileEdited, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind, ServiceDown:
 		return SeverityWarning
 	default:
 		return SeverityCritical

@@ -17,7 +17,7 @@ func later(in *Input, v gates.Judged) bool {
 	}
 	next, ok := phases.Offered(in.Course.Plans(), in.State, in.Judgement, in.Config.Soak(cluster.Load))
 	return ok && !slices.ContainsFunc(v.Sets, func(key string) bool {
-		return key == phases.WatchSet || key == phases.RevertSet || key == phases.EnterKey(next.Name)
+		return key == phases.WatchSet || key == phases.RevertSet || key == phases.IncidentSet || key == phases.EnterKey(next.Name)
 	})
 }
 

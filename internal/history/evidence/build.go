@@ -111,6 +111,8 @@ func (b *builder) take(before record.State, e record.Event) {
 		b.pack.Drill.Runs = append(b.pack.Drill.Runs, shown)
 	case body.Rehearsed != nil:
 		b.pack.Rehearsals = append(b.pack.Rehearsals, Rehearsed{At: e.Time, By: e.Actor, Rehearsal: *body.Rehearsed})
+	case body.Traffic != nil:
+		b.pack.Applications = &body.Traffic.Summary
 	case body.Canary != nil:
 		b.canary[body.Canary.Run] = *body.Canary
 	case e.Kind == record.KindFinished:

@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -14,29 +15,31 @@ import (
 
 // Pack is evidence.json. Absent is null.
 type Pack struct {
-	Name         string      `json:"name"`
-	Rehearsal    bool        `json:"rehearsal"` // migrations.yaml says that the cluster is one to rehearse on
-	KafkaVersion string      `json:"kafka_version"`
-	ClusterID    string      `json:"cluster_id"`
-	Started      *time.Time  `json:"started"`
-	Finished     *time.Time  `json:"finished"` // null: not finished when the pack was made
-	Attempt      int         `json:"attempt"`
-	Phases       []Phase     `json:"phases"`
-	Plans        []Plan      `json:"plans"`
-	Steps        []Step      `json:"steps"`
-	Rolls        []Roll      `json:"rolls"`
-	Windows      []Window    `json:"controllerless_windows"`
-	Drill        Drill       `json:"drill"`
-	Soak         *Soak       `json:"soak"`
-	Canary       facts.Felt  `json:"canary"`
-	Accepted     []Accepted  `json:"accepted"`
-	Waivers      []Waiver    `json:"waivers"`
-	Blocked      []Blocked   `json:"blocked"`
-	Incidents    []Incident  `json:"incidents"`
-	Files        []FileSums  `json:"files"`
-	Shape        plan.Shape  `json:"shape"`      // what was changed on the way forward
-	Rehearsals   []Rehearsed `json:"rehearsals"` // that were registered for this migration
-	ToolVersion  string      `json:"tool_version"`
+	Name         string     `json:"name"`
+	Rehearsal    bool       `json:"rehearsal"` // migrations.yaml says that the cluster is one to rehearse on
+	KafkaVersion string     `json:"kafka_version"`
+	ClusterID    string     `json:"cluster_id"`
+	Started      *time.Time `json:"started"`
+	Finished     *time.Time `json:"finished"` // null: not finished when the pack was made
+	Attempt      int        `json:"attempt"`
+	Phases       []Phase    `json:"phases"`
+	Plans        []Plan     `json:"plans"`
+	Steps        []Step     `json:"steps"`
+	Rolls        []Roll     `json:"rolls"`
+	Windows      []Window   `json:"controllerless_windows"`
+	Drill        Drill      `json:"drill"`
+	Soak         *Soak      `json:"soak"`
+	Canary       facts.Felt `json:"canary"`
+	// Applications is nil if none was watched.
+	Applications *traffic.Summary `json:"applications,omitempty"`
+	Accepted     []Accepted       `json:"accepted"`
+	Waivers      []Waiver         `json:"waivers"`
+	Blocked      []Blocked        `json:"blocked"`
+	Incidents    []Incident       `json:"incidents"`
+	Files        []FileSums       `json:"files"`
+	Shape        plan.Shape       `json:"shape"`      // what was changed on the way forward
+	Rehearsals   []Rehearsed      `json:"rehearsals"` // that were registered for this migration
+	ToolVersion  string           `json:"tool_version"`
 
 	Generated     time.Time `json:"generated,omitzero"`
 	Brokers       []int32   `json:"brokers,omitempty"`

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/history/evidence"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -62,6 +63,9 @@ func checksOf(p evidence.Pack) []check {
 			gateCheck(p, "finalize", gates.Parity, "ZooKeeper matched KRaft before finalize"), soakCheck(p), drillCheck(p))
 	}
 	out = append(out, recordsCheck(p), guaranteesCheck(p.Canary.Probes))
+	if p.Applications != nil {
+		out = append(out, applicationsCheck(*p.Applications))
+	}
 	if o := p.Outcome; o != nil && len(o.Checks) > 0 {
 		failed := slices.DeleteFunc(slices.Clone(o.Checks), func(c evidence.Check) bool { return c.Kept })
 		for _, c := range failed {
@@ -216,4 +220,31 @@ func guaranteesCheck(p facts.Probes) check {
 	default:
 		return check{neutral, text, notRun}
 	}
+}
+
+func applicationsCheck(s traffic.Summary) check {
+	c := check{good, s.GroupsKept(), s.TopicsKept()}
+	if s.Groups == 0 {
+		c.Text, c.Detail = s.TopicsKept(), "no active group was seen"
+	}
+	var affected []string
+	for _, i := range s.Incidents {
+		switch {
+		case i.Rewound:
+			affected = append(affected, i.Application.String()+" jumped back")
+		case i.Ended:
+			affected = append(affected, i.Application.String()+" was interrupted")
+		default:
+			affected = append(affected, i.Application.String()+" stopped")
+		}
+	}
+	if len(affected) > 0 {
+		c.Tone, c.Detail = warning, humanize.List(affected, 5)
+	}
+	if s.Denied > 0 {
+		if c.Detail += "; " + s.Unwatched(); c.Tone == good {
+			c.Tone = neutral
+		}
+	}
+	return c
 }

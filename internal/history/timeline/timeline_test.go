@@ -111,7 +111,7 @@ func TestList_HandlesEveryKind(t *testing.T) {
 		Scheduled: &record.Scheduled{}, Unscheduled: &record.Unscheduled{}, Repair: &record.Repair{}, OverrideEnded: &record.OverrideEnded{}, Edits: []record.Edit{{}}}
 	for _, kind := range record.Kinds() {
 		lines := renderLines(entryAt(0, kind, all))
-		if quiet := kind == record.KindCanary || kind == record.KindWatched || kind == record.KindOutcome; quiet != (len(lines) == 0) {
+		if quiet := kind == record.KindCanary || kind == record.KindTraffic || kind == record.KindWatched || kind == record.KindOutcome; quiet != (len(lines) == 0) {
 			t.Errorf("%s: %q", kind, lines)
 		}
 	}

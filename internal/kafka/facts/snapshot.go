@@ -52,6 +52,8 @@ type Snapshot struct {
 	// Named is whom each live broker takes for the controller, asked several times in a row.
 	Named       map[int32]Fact[[]int32]
 	CanaryStats Fact[Canary]
+	Offsets     Fact[Offsets]   `json:"-"` // only where wanted
+	ZKCommits   Fact[ZKCommits] // only where wanted
 	// Settings are what a broker says it runs with; only where wanted.
 	Settings map[int32]Fact[[]Setting]
 	// LogDirs are the log directories that a broker uses; only with Settings.

@@ -41,7 +41,7 @@ var plans = []Plan{{
 }, {
 	Name: "hybrid", From: cluster.Load, To: cluster.Hybrid, Back: "back-to-load",
 	Work:  "migrate the brokers: restart every broker in KRaft mode",
-	Enter: concat(healthy, gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.MetadataWrite, gates.Parity, gates.Rehearsed, gates.ClientsServed),
+	Enter: concat(healthy, gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.MetadataWrite, gates.Parity, gates.Rehearsed, gates.ClientsServed, gates.NoZKCommits),
 	Steps: []Step{intoKRaft, elect},
 }, {
 	Name: "dual-write", From: cluster.Hybrid, To: cluster.DualWrite, Back: "back-to-load",

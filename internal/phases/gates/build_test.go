@@ -246,6 +246,7 @@ func rolling(at time.Time) View {
 	v := loaded(at)
 	v.Plan = cluster.Load
 	v.Expected[1] = "zk-file"
+	v.Snapshot.Offsets, v.Snapshot.ZKCommits = known(facts.Offsets{}, at), known(facts.ZKCommits{}, at)
 	v.Snapshot.Own = known(facts.Own{Batch: []int32{1}, Said: "the window is open"}, at)
 	v.Step = &Step{NotPreferred: []string{"orders-1", "orders-2"}, ID: "roll-1", Kind: plan.Roll, Batch: []int32{1}, Mode: cluster.ZKMigrating, Opened: true, NotBefore: at.Add(-time.Second),
 		Baseline: Baseline{Czxid: map[int32]int64{1: 50, 2: 51, 3: 52}, Incarnation: map[int32]string{}, HighWatermark: ptr(int64(450)),

@@ -2,6 +2,7 @@ package gates
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -24,6 +25,7 @@ func healthy() map[string][]View {
 		MetadataWrite: at(loaded), Parity: at(loaded),
 		NoOtherDown: at(rolling), QuorumHeadroom: at(rolling), ISRWithout: at(rolling), ISRFull: at(rolling), NoReassign: at(rolling), BatchFile: at(rolling), SettingsKnown: at(described), OwnCommand: at(rolling), ClientsServed: at(rolling),
 		Running: at(rolling), Restarted: at(rolling), ModeReached: at(rolling), CaughtUp: at(rolling), ISRAsBefore: at(rolling), Elections: at(rolling), NoFatal: at(rolling), NoControllerFault: at(rolling), ScramLoaded: at(withScram), ScramReplay: at(rolling), PreferredLed: at(rolling), SettingsPlanned: at(described), SettingsInForce: at(described), SameIdentity: at(described),
+		Applications: at(rolling), CriticalApplications: at(rolling), NoZKCommits: at(rolling),
 		TopicIDsStored: at(loaded), ControllerLogins: at(loggedIn),
 		AllKRaft: at(dualWriting), IDsEmpty: at(dualWriting), FlagOn: at(dualWriting), Ensemble: at(dualWriting), EnsembleWhole: at(dualWriting), NoOffline: at(dualWriting),
 		CanaryHealthy: at(dualWriting), SameLeader: at(dualWriting), BrokersSteady: at(dualWriting), ISRWhole: at(dualWriting),
@@ -122,7 +124,9 @@ func TestNoGatePassesOnOldFacts(t *testing.T) {
 				views := healthy()[info.Name]
 				age(&views[len(views)-1])
 				v := judged(t, info.Name, views...)
-				if v.Result != Unknown && !factless(info.Name) {
+				// These compare their samples with the last restart, or run without a step.
+				sampled := slices.Contains([]string{Applications, CriticalApplications, NoZKCommits}, info.Name) && strings.Contains(name, "last action")
+				if v.Result != Unknown && !factless(info.Name) && !sampled {
 					t.Errorf("%s: %s: %s", info.Name, v.Result, v.Evidence)
 				}
 			}

@@ -1,27 +1,66 @@
 package gates
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+
+	"migrator/internal/kafka/facts"
+)
 
 const OwnCommand = "own-command"
 
-var ownCommandGate = availability(OwnCommand, "MIG148", "gates.command allows the restart of the batch.",
-	"gates.command is blocking the next restart.", judgeOwnCommand)
+var ownCommandGate = availability(OwnCommand, "MIG148", "gates.command allows the restart of the batch, or lets the soak count.",
+	"gates.command is holding the migration.", judgeOwnCommand)
 
-// judgeOwnCommand lets gates.command block a batch for site-specific reasons. Any exit code other
-// than 0 or 1 makes the verdict unknown.
+// wholeRevert is the subject of an override that lasts until the revert ends. The failure of the
+// command is often the reason for the revert.
+const wholeRevert = "all restarts of this revert"
+
+// judgeOwnCommand lets gates.command hold a batch or the soak for site-specific reasons. Any exit
+// code other than 0 or 1 makes the verdict unknown, except in a revert, which must not be stuck.
 func judgeOwnCommand(l *look) {
-	l.todo = advice{"The command in gates.command of migrations.yaml rejected the restart.",
-		"Fix the cause that it reports, and the rolling restart continues automatically."}
-	result, ok := use(l, "the result of gates.command", l.v.Snapshot.Own)
-	switch {
-	case !l.needStep() || !ok:
-	case !slices.Equal(result.Batch, l.v.Step.Batch):
-		l.unsure("gates.command has not run for %s yet", idList(l.v.Step.Batch))
-	case result.Exit == 0:
-		l.pass("exit code 0: %s", result.Said)
-	case result.Exit == 1:
-		l.bad("nodes "+idList(result.Batch), "exit code 1: %s", result.Said)
+	l.todo = advice{action: "Fix the cause that the command reports, and the plan continues automatically."}
+	var batch []int32
+	subject := "the soak"
+	if !l.v.Soaking {
+		if !l.needStep() {
+			return
+		}
+		batch = l.v.Step.Batch
+		subject = "nodes " + idList(batch)
+	}
+	last, _ := l.v.Snapshot.Own.Get()
+	fails := last.Exit != 0 && slices.Equal(last.Batch, batch)
+	switch overridden := accepted(l.v.Accepted, Verdict{Gate: OwnCommand, Subjects: []string{wholeRevert}}); {
+	case l.v.Revert && fails:
+		l.todo.action = "To revert regardless, run `migrator gate override --gate " + OwnCommand + " --reason REASON`. That covers the whole revert."
+		l.bad(wholeRevert, "%s", describeExit(last))
+		return
+	case l.v.Revert && overridden:
+		l.bad(wholeRevert, "gates.command has failed during this revert")
+		return
+	case fails && last.Exit != 1:
+		l.unsure("%s", describeExit(last))
+		return
+	}
+	switch result, ok := use(l, "the result of gates.command", l.v.Snapshot.Own); {
+	case !ok:
+	case !slices.Equal(result.Batch, batch):
+		l.unsure("gates.command has not run for %s yet", subject)
+	case fails:
+		l.bad(subject, "%s", describeExit(result))
 	default:
-		l.unsure("exit code %d, which means neither allow (0) nor block (1): %s", result.Exit, result.Said)
+		l.pass("%s", describeExit(result))
+	}
+}
+
+func describeExit(result facts.Own) string {
+	switch {
+	case result.Exit < 0:
+		return "gates.command has no result: " + result.Said
+	case result.Exit > 1:
+		return fmt.Sprintf("exit code %d, which means neither allow (0) nor block (1): %s", result.Exit, result.Said)
+	default:
+		return fmt.Sprintf("exit code %d: %s", result.Exit, result.Said)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases/plan"
 )
 
@@ -195,6 +196,11 @@ type View struct {
 	Kept   *kraftlog.Image
 	Znodes ZnodeHistory
 	Soak   Soak
+	// Soaking is set while the soak clock can run.
+	Soaking bool
+	// Traffic describes the applications, and DisturbedUntil is when migrator last did something that they can notice.
+	Traffic        traffic.Summary
+	DisturbedUntil time.Time
 	// DrillsWanted and DrillsPassed are kinds, in this attempt.
 	DrillsWanted []string
 	DrillsPassed []string

@@ -112,6 +112,8 @@ var table = []gate{
 
 	controllerFreeGate, someoneActsGate, migrationOursGate, oldKindsGate,
 
+	applicationsGate, criticalApplicationsGate, noZKCommitsGate,
+
 	rehearsedGate, soakWholeGate, drillPassedGate, wayBackGate, postMigrationGate, migrationStillGate, lostUnregisteredGate, flagOffGate,
 
 	versionReachedGate, onBridgeGate, takenBy4Gate, featuresRaisedGate, zooKeeperUnusedGate, zooKeeperOffGate, releaseSecureGate, releaseSoundGate, noOldClientsGate,

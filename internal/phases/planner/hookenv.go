@@ -27,6 +27,11 @@ func HookVariables(migration, planName string, revert, last bool) []string {
 	}
 }
 
+// GateVariables adds to a hook's variables what gates.command is asked about.
+func GateVariables(hookEnv []string, soak bool) []string {
+	return append(hookEnv, "MIGRATOR_SOAK="+strconv.FormatBool(soak))
+}
+
 // NodeHookArgv fills in the placeholders of before_node or after_node for a node.
 func NodeHookArgv(argv []string, n config.Node) []string { return hookArgv(argv, n) }
 

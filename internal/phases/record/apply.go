@@ -61,6 +61,9 @@ func (s *State) apply(e Event) error {
 		return s.retried(e)
 	case KindPaused:
 		s.Paused, s.PausedAt, s.PausedBy, s.FleetPause = true, e.Time, e.Actor, e.Body.Fleet
+		if s.Run != nil && s.Run.Plan.Revert { // its override does not end with the fault
+			return nil
+		}
 		// gates.command does not run during a pause, so the end of its fault would go unnoticed.
 		return s.endOverride(OverrideEnded{Gate: gates.OwnCommand})
 	case KindResumed:
@@ -89,6 +92,8 @@ func (s *State) apply(e Event) error {
 		return with(e.Body.Drill, func(d facts.Drill) error { d.At = e.Time; s.Drills = append(s.Drills, d); return nil })
 	case KindCanary:
 		return with(e.Body.Canary, func(c Canary) error { s.Canary[c.Run] = c; return nil })
+	case KindTraffic:
+		return with(e.Body.Traffic, func(t Traffic) error { s.Traffic = &t; return nil })
 	case KindRehearsed:
 		return with(e.Body.Rehearsed, func(r gates.Rehearsal) error { s.Rehearsals = append(s.Rehearsals, r); return nil })
 	case KindAgreed:

@@ -5,7 +5,7 @@ package record
 // other kinds record observations, which any service can make again.
 func (k Kind) Drives() bool {
 	switch k {
-	case KindBound, KindMoved, KindBlocked, KindLifted, KindReturned, KindRelisted, KindSoakClock, KindWatched, KindCanary, KindOnward, KindFinished, KindRaised, KindCleared, KindListed, KindRepair:
+	case KindBound, KindMoved, KindBlocked, KindLifted, KindReturned, KindRelisted, KindSoakClock, KindWatched, KindCanary, KindOnward, KindFinished, KindRaised, KindCleared, KindListed, KindRepair, KindTraffic:
 		return false
 	default:
 		return true

@@ -59,13 +59,14 @@ const (
 
 	KindOverrideEnded Kind = "override-ended" // its fault is over, or an operator withdrew it
 	KindEdited        Kind = "edited"         // an operator accepted changed properties files
+	KindTraffic       Kind = "traffic"        // the state of the applications, replacing the earlier entry
 )
 
 // Kinds lists every kind.
 func Kinds() []Kind {
 	return []Kind{KindBound, KindAdopted, KindMoved, KindApproved, KindOpened, KindIntent, KindOutcome, KindStepDone, KindPlanDone,
 		KindPlanVoid, KindBlocked, KindLifted, KindRetried, KindPaused, KindResumed, KindAccepted, KindReturned, KindSoak, KindSoakClock, KindDrill, KindCanary, KindFinished, KindRehearsed, KindAgreed, KindLapsed, KindOnward, KindSkipped, KindRelisted,
-		KindScheduled, KindUnscheduled, KindWatched, KindRaised, KindCleared, KindListed, KindRepair, KindOverrideEnded, KindEdited}
+		KindScheduled, KindUnscheduled, KindWatched, KindRaised, KindCleared, KindListed, KindRepair, KindOverrideEnded, KindEdited, KindTraffic}
 }
 
 // Event is one journal entry as the fold sees it.
@@ -125,6 +126,7 @@ type Body struct {
 	Repair      *Repair      `json:"repair,omitempty"`
 
 	OverrideEnded *OverrideEnded `json:"override_ended,omitempty"`
+	Traffic       *Traffic       `json:"traffic,omitempty"`
 }
 
 // Repair names the partitions whose state znodes migrator creates, or the topic IDs that it writes back.

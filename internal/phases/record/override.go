@@ -22,6 +22,7 @@ func (s *State) accept(a Accepted, e Event) {
 	for _, id := range a.Lost {
 		s.Lost[id] = true
 	}
+	s.dismiss(a)
 	if len(a.Lost) == 0 {
 		s.Accepted = append(s.Accepted, gates.Acceptance{Gate: a.Gate, Subjects: a.Subjects, OutOfSync: a.OutOfSync, Seq: e.Seq, At: e.Time, By: e.Actor, Reason: a.Reason})
 	}

@@ -46,6 +46,9 @@ type State struct {
 	Cleanup *plan.Plan
 	// Watched continues the soak's comparison while an approval of finalize is unused. It counts no time.
 	Watched Soak
+	// Traffic is the last recorded state of the applications. Dismissed are the subjects of overridden incidents.
+	Traffic   *Traffic
+	Dismissed map[string]bool
 	// Raised are the conditions that have not been cleared.
 	Raised []Condition
 	// Rehearsals that were registered, in any attempt.
@@ -205,7 +208,7 @@ func (s State) clone() State {
 	s.Migrating, s.Reverted = maps.Clone(s.Migrating), maps.Clone(s.Reverted)
 	s.Down, s.Unverified = maps.Clone(s.Down), maps.Clone(s.Unverified)
 	s.Hooked, s.Edited = maps.Clone(s.Hooked), maps.Clone(s.Edited)
-	s.Took = maps.Clone(s.Took)
+	s.Took, s.Dismissed = maps.Clone(s.Took), maps.Clone(s.Dismissed)
 	s.Software = maps.Clone(s.Software)
 	s.Unpinned = maps.Clone(s.Unpinned)
 	if s.Run != nil {

@@ -50,7 +50,7 @@ func table() []row {
 		contradictions, misspeltKeys, flaglessControllers, otherControllers, earlyKRaft, otherTrees, otherServerNames, placeholders, providers,
 		trailingBlanks, windowsLines, othersDisagree,
 		// around the cluster
-		brokenWays, untriedWays, foreignClients, foreignZnodes, oldEnsemble, evenEnsemble, severalEnsembles, sickMembers, changedSemantics, losesEffect,
+		brokenWays, untriedWays, foreignClients, foreignZnodes, offsetsInZooKeeper, earlierOffsetsInZooKeeper, oldEnsemble, evenEnsemble, severalEnsembles, sickMembers, changedSemantics, losesEffect,
 		// in security
 		authorizersThatCannot, foreignAuthorizers, authorizersDisagree, aclsElsewhere, noSuperUsers, oddSuperUsers, encoderSecretsDisagree, tokenKeysDisagree,
 		principalBuilders, policies, scramControllers, outsideLogins, otherZooKeeperLogin, keylessControllers, missingControllerFiles, noLogin, noSuperUserOfControllers,

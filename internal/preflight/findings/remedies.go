@@ -202,6 +202,8 @@ func remedies() map[string]string {
 		"MIG401": "From this node, check DNS resolution, routing and firewalls, and check the address that the target listens on.",
 		"MIG402": checkManually,
 		"MIG403": "Identify the client (monitoring, rebalancing, scripts), because it gets no current data after the migration. Then waive this finding.",
+		"MIG470": gates.MoveOffsets + " " + gates.AfterMovingOffsets,
+		"MIG472": gates.MoveOffsets,
 		"MIG404": "Check whether the tool is still in use, and what it will use after the migration.",
 		"MIG405": "Upgrade the servers one at a time, or accept that Kafka does not test this combination of versions.",
 		"MIG406": "Check whether a member is missing from the list.",

@@ -110,6 +110,7 @@ func newCluster(index int, s script, o Options) *cluster {
 	}
 	c := &cluster{script: s, sim: simcluster.New(options), speed: o.Speed}
 	c.setFindings(nil)
+	c.sim.StartApplication()
 	if s.prepare != nil {
 		s.prepare(c)
 	}

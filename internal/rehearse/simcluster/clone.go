@@ -17,7 +17,7 @@ func (c *Cluster) Orphan() *Cluster {
 		driver: c.driver, rules: c.rules.clone(), hooks: c.hooks.clone(), faults: slices.Clone(c.faults), serial: c.serial, minted: c.minted,
 		planned: c.planned, changes: c.changes, mirrored: c.mirrored, catching: maps.Clone(c.catching), told: c.told, dynamic: maps.Clone(c.dynamic), preflight: c.preflight}
 	out.client.running, out.client.owner = false, nil
-	out.size, out.spread = c.size, c.spread
+	out.size, out.spread, out.app = c.size, c.spread, c.app
 	out.copyTime, out.hookTime, out.env, out.audit, out.lock.marker = c.copyTime, c.hookTime, c.env, c.audit.clone(), c.lock.marker
 	out.recent, out.archived = c.recent, c.archived
 	out.recent.List = slices.Clip(c.recent.List)

@@ -86,6 +86,7 @@ type Cluster struct {
 	dynamic   map[string]map[string]*string
 	secretive bool // brokers do not say what they run with
 	own       func([]int32) (int, string)
+	app       application
 	rules     rules
 	audit     audit
 	lock      driverLock

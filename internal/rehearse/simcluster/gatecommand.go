@@ -14,7 +14,7 @@ func (c *Cluster) SetGateCommand(command func(batch []int32) (exit int, output s
 }
 
 func (c *Cluster) gateCommandFact(s *facts.Snapshot, want observe.Want, begun time.Time) {
-	if len(want.Own) > 0 && c.own != nil {
+	if len(want.OwnEnv) > 0 && c.own != nil {
 		exit, output := c.own(want.Own)
 		s.Own = facts.Known(facts.Own{Batch: want.Own, Exit: exit, Said: output}, "gates.command", begun)
 	}

@@ -34,6 +34,7 @@ func (l *Life) Round(ctx context.Context, want observe.Want) facts.Snapshot {
 	l.c.quorumFacts(&s, begun)
 	l.c.oldClientFacts(&s, begun)
 	l.c.gateCommandFact(&s, want, begun)
+	l.applicationFacts(&s, want, begun)
 	l.machineFacts(&s, want, begun)
 	l.lineFacts(&s, want, begun)
 	l.topicScan(&s, want, begun)

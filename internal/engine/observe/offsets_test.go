@@ -1,0 +1,54 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kafkaread"
+)
+
+func TestReadOffsets_KeepsWhatIsUncertainUnknown(t *testing.T) {
+	s, denials := healthy(), 0
+	s.brokers.endOffsets = func(_ context.Context, address string, led []*facts.Partition) (out []kafkaread.PartitionOffset, _ error) {
+		if address == "down:0" {
+			return nil, errors.New("connection refused")
+		}
+		for _, p := range led {
+			out = append(out, kafkaread.PartitionOffset{Topic: p.Topic, Partition: p.Partition, Offset: 9})
+		}
+		return out, nil
+	}
+	s.brokers.groups = func(_ context.Context, address string, wanted func(string) bool) (map[string]*kafkaread.Group, error) {
+		offsets := []kafkaread.PartitionOffset{{TopicID: "id", Offset: 7}, {Topic: "orders", Partition: 1 << 30}, {Topic: "deleted"}}
+		groups := map[string]*kafkaread.Group{"moving": {Read: true, Offsets: offsets}}
+		if address == "a:0" {
+			groups["billing"], groups["private"] = groups["moving"], &kafkaread.Group{Denied: wanted("private")}
+			if wanted("private") {
+				denials++
+			}
+		}
+		return groups, nil
+	}
+	o := newObserver(threeAndThree(), Deps{}, s)
+	brokers := []facts.MetadataBroker{{ID: 1, Host: "a"}, {ID: 2, Host: "b"}, {ID: 3, Host: "down"}}
+	partitions := []facts.Partition{
+		{Topic: "orders", TopicID: "id", HasLeader: true, Leader: 1, Replicas: []int32{2, 1}},
+		{Topic: "orders", TopicID: "id", Partition: 1, HasLeader: true, Leader: 3, Replicas: []int32{3}},
+	}
+	want := facts.Offsets{Every: offsetsEvery,
+		Topics: map[string]facts.TopicEnds{"orders": {ID: "id", Ends: []int64{9, facts.NoOffset}, Leaders: []int32{2, 3}}},
+		Groups: map[string]facts.GroupOffsets{"billing": {Committed: map[string][]int64{"orders": {7, facts.NoOffset}}}, "moving": {}, "private": {Denied: true}}}
+	for range 2 {
+		got, err := o.readOffsets(t.Context(), brokers, partitions)
+		if diff := cmp.Diff(want, got); err != nil || diff != "" || denials != 1 {
+			t.Errorf("%d denials, %v\n%s", denials, err, diff)
+		}
+	}
+	if _, err := o.readOffsets(t.Context(), brokers[2:], partitions); err == nil {
+		t.Error("a sample without any answer is known")
+	}
+}

@@ -1,0 +1,120 @@
+package orchestrate_test
+
+import (
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+)
+
+func warnsOfApplication(s status.Status) bool {
+	return slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == status.ApplicationStopped })
+}
+
+func (f *fork) learnApplication(critical ...string) {
+	f.c.StartApplication()
+	f.restart(func(m *config.Migration) { m.Gates.CriticalGroups = critical })
+	f.expect("a steady group", func(s status.Status) bool { return s.Applications != nil && s.Applications.Groups == 1 })
+}
+
+func (f *fork) hangAtFirstRestart() {
+	f.before("roll-broker-1/start", func() { f.c.HangApplication(1) })
+	f.approve("ann", time.Time{})
+}
+
+// soakPausesUntil requires that a gate holds the soak clock, and that the soak then ends.
+func (f *fork) soakPausesUntil(gate string, repair func()) {
+	before := f.expect("a paused soak", func(s status.Status) bool {
+		return s.Soak != nil && s.Soak.PausedBy.Gate == gate && !s.Soak.PausedBy.Unknown
+	}).Soak
+	if time.Sleep(time.Minute); f.m.Status().Soak.ElapsedSeconds != before.ElapsedSeconds {
+		f.t.Errorf("the clock went from %+v to %+v", before, f.m.Status().Soak)
+	}
+	repair()
+	f.expect("the end of the soak", isOffered("finalize"))
+}
+
+func TestApplications(t *testing.T) {
+	const headline = "Group billing has not committed on broker 1's partitions since its restart."
+	worldAt(t, "hybrid").forkEach(t, map[string]func(*fork){
+		"a warning lasts until finalize": func(f *fork) {
+			f.learnApplication()
+			f.hangAtFirstRestart()
+			f.expect("the restart", func(s status.Status) bool { return len(s.BrokersIn(cluster.KRaft)) == 1 })
+			f.restart()
+			f.expect("the warning", warnsOfApplication)
+			f.approve("ann", time.Time{})
+			f.restart()
+			if s := f.expect("the offer", isOffered("finalize")); s.Headline != headline || s.Severity != status.SeverityWarning {
+				f.t.Errorf("%+v", s.Story)
+			}
+			f.override(gates.Applications)
+			f.restart()
+			f.expect("the dismissal", func(s status.Status) bool { return len(s.Problems)+len(s.Overrides) == 0 })
+		},
+		"a critical group holds the roll but no revert": func(f *fork) {
+			f.learnApplication("billing")
+			f.hangAtFirstRestart()
+			if s := f.expect("the warning", warnsOfApplication); s.Headline != headline || len(s.BrokersIn(cluster.KRaft)) != 1 {
+				f.t.Errorf("%v: %+v", s.BrokersIn(cluster.KRaft), s.Story)
+			}
+			f.stopsNothing(func() { f.restart() })
+			f.revert(cluster.Load)
+			f.expect("the end of the revert", isOffered("hybrid"))
+		},
+		"one override releases the roll": func(f *fork) {
+			f.learnApplication("billing")
+			f.hangAtFirstRestart()
+			f.override(gates.CriticalApplications)
+			f.expect("the end of the roll", isOffered("dual-write"))
+		},
+		"a misspelled group holds the roll": func(f *fork) {
+			f.learnApplication("biling")
+			f.stopsNothing(func() {
+				f.approve("ann", time.Time{})
+				f.expect("its name", func(s status.Status) bool { return strings.Contains(s.Story.Why, "biling does not exist") })
+			})
+		},
+		"a critical group pauses the soak": func(f *fork) {
+			f.reach(isOffered("dual-write"))
+			f.learnApplication("billing")
+			f.c.HangApplication(2)
+			f.expect("the warning", warnsOfApplication)
+			f.approve("ann", time.Time{})
+			f.soakPausesUntil(gates.CriticalApplications, f.c.StartApplication)
+		},
+		"offsets in ZooKeeper block hybrid": func(f *fork) {
+			f.c.CommitToZooKeeper()
+			f.expect("the block", func(s status.Status) bool {
+				return s.RunStatus == status.Waiting && strings.Contains(s.Story.Why, "group legacy")
+			})
+		},
+		"gates.command needs one decision in a revert": func(f *fork) {
+			f.reach(isOffered("dual-write"))
+			f.c.SetGateCommand(func(batch []int32) (int, string) { return int(batch[0]+1) % 3, "consumer lag" })
+			f.restart(func(m *config.Migration) { m.Gates.Command = []string{"check"} })
+			f.stopsNothing(func() { f.revert(cluster.Initial) })
+			f.override(gates.OwnCommand)
+			f.give(orchestrate.Pause)
+			f.restart()
+			f.give(orchestrate.Resume)
+			f.expect("the end of the revert", isOffered("initial"))
+		},
+		"gates.command pauses the soak": func(f *fork) {
+			f.reach(isOffered("dual-write"))
+			var exit atomic.Int32
+			exit.Store(1)
+			f.c.SetGateCommand(func([]int32) (int, string) { return int(exit.Load()), "consumer lag" })
+			f.restart(func(m *config.Migration) { m.Gates.Command, m.Gates.CommandInSoak = []string{"check"}, true })
+			f.approve("ann", time.Time{})
+			f.soakPausesUntil(gates.OwnCommand, func() { exit.Store(0) })
+		},
+	}, "a warning lasts until finalize", "a critical group holds the roll but no revert", "offsets in ZooKeeper block hybrid", "gates.command needs one decision in a revert", "gates.command pauses the soak")
+}

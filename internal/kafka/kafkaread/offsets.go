@@ -1,0 +1,138 @@
+package kafkaread
+
+import (
+	"context"
+	"encoding/base64"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"migrator/internal/kafka/facts"
+)
+
+// Small requests keep a broker's request handlers, and the connection of the polls, available.
+const (
+	partitionsPerRequest = 5000
+	groupsPerRequest     = 200
+)
+
+// PartitionOffset is one offset. From Kafka 4.2 on, a committed offset has only the TopicID.
+type PartitionOffset struct {
+	Topic, TopicID string
+	Partition      int32
+	Offset         int64
+}
+
+// EndOffsets asks a leader for the last stable offsets. It omits the partitions that the broker
+// does not lead in the given epoch.
+func (b *Brokers) EndOffsets(ctx context.Context, address string, partitions []*facts.Partition) (out []PartitionOffset, err error) {
+	n, err := b.node(address)
+	if err != nil {
+		return nil, err
+	}
+	for chunk := range slices.Chunk(partitions, partitionsPerRequest) {
+		req := kmsg.NewPtrListOffsetsRequest()
+		req.IsolationLevel = 1 // read_committed
+		for i, p := range chunk {
+			if i == 0 || p.Topic != chunk[i-1].Topic {
+				req.Topics = append(req.Topics, kmsg.ListOffsetsRequestTopic{Topic: p.Topic})
+			}
+			topic := &req.Topics[len(req.Topics)-1]
+			topic.Partitions = append(topic.Partitions, kmsg.ListOffsetsRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: p.LeaderEpoch, Timestamp: -1})
+		}
+		resp, err := ask[*kmsg.ListOffsetsResponse](ctx, n, req)
+		if err != nil {
+			return out, err
+		}
+		for _, topic := range resp.Topics {
+			for _, p := range topic.Partitions {
+				if p.ErrorCode == 0 {
+					out = append(out, PartitionOffset{Topic: topic.Topic, Partition: p.Partition, Offset: p.Offset})
+				}
+			}
+		}
+	}
+	return out, nil
+}
+
+// Group is a consumer group as its coordinator reports it.
+type Group struct {
+	HasMembers, Rebalancing bool
+	Read, Denied            bool
+	Offsets                 []PartitionOffset
+}
+
+// Groups returns the consumer groups that one broker coordinates, with the offsets of those that
+// are wanted. With an error, the result is incomplete.
+func (b *Brokers) Groups(ctx context.Context, address string, wanted func(group string) bool) (map[string]*Group, error) {
+	n, err := b.node(address)
+	if err != nil {
+		return nil, err
+	}
+	list, err := ask[*kmsg.ListGroupsResponse](ctx, n, kmsg.NewPtrListGroupsRequest())
+	if err != nil {
+		return nil, err
+	}
+	groups, names := map[string]*Group{}, []string{}
+	for _, g := range list.Groups {
+		if !slices.Contains([]string{"", "consumer", "streams"}, g.ProtocolType) {
+			continue
+		}
+		rebalancing := slices.Contains([]string{"PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling"}, g.GroupState)
+		groups[g.Group] = &Group{HasMembers: rebalancing || g.GroupState == "Stable", Rebalancing: rebalancing}
+		if wanted(g.Group) {
+			names = append(names, g.Group)
+		}
+	}
+	for len(names) > 0 {
+		answered, err := n.fetchOffsets(ctx, names[:min(len(names), groupsPerRequest)], groups)
+		if err != nil {
+			return groups, err
+		}
+		names = names[answered:]
+	}
+	return groups, codeErr(list.ErrorCode)
+}
+
+// fetchOffsets returns how many groups the broker has answered for, which is one before Kafka 3.0.
+func (n *node) fetchOffsets(ctx context.Context, names []string, into map[string]*Group) (int, error) {
+	req := kmsg.NewPtrOffsetFetchRequest()
+	req.Group = names[0]
+	for _, name := range names {
+		req.Groups = append(req.Groups, kmsg.OffsetFetchRequestGroup{Group: name, MemberEpoch: -1})
+	}
+	resp, err := ask[*kmsg.OffsetFetchResponse](ctx, n, req)
+	if err != nil {
+		return 0, err
+	}
+	if resp.Version < 8 {
+		names, resp.Groups = names[:1], []kmsg.OffsetFetchResponseGroup{asBatchEntry(req.Group, resp)}
+	}
+	for _, answer := range resp.Groups {
+		g := into[answer.Group]
+		if g == nil {
+			continue
+		}
+		g.Read, g.Denied = answer.ErrorCode == 0, answer.ErrorCode == kerr.GroupAuthorizationFailed.Code
+		for _, topic := range answer.Topics {
+			id := base64.RawURLEncoding.EncodeToString(topic.TopicID[:])
+			for _, p := range topic.Partitions {
+				g.Offsets = append(g.Offsets, PartitionOffset{topic.Topic, id, p.Partition, p.Offset})
+			}
+		}
+	}
+	return len(names), nil
+}
+
+func asBatchEntry(name string, resp *kmsg.OffsetFetchResponse) kmsg.OffsetFetchResponseGroup {
+	group := kmsg.OffsetFetchResponseGroup{Group: name, ErrorCode: resp.ErrorCode}
+	for _, topic := range resp.Topics {
+		entry := kmsg.OffsetFetchResponseGroupTopic{Topic: topic.Topic}
+		for _, p := range topic.Partitions {
+			entry.Partitions = append(entry.Partitions, kmsg.OffsetFetchResponseGroupTopicPartition{Partition: p.Partition, Offset: p.Offset})
+		}
+		group.Topics = append(group.Topics, entry)
+	}
+	return group
+}

@@ -1,0 +1,150 @@
+package traffic
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+type incidentKey struct {
+	Application
+	rewound bool
+}
+
+// suspect is a partition that has stalled or jumped back.
+type suspect struct {
+	stream    *stream
+	topic     string
+	partition int
+	leader    int32
+}
+
+func (w *Watch) describe(id Application, suspects []suspect, since time.Time, slack time.Duration) Incident {
+	first := slices.MinFunc(suspects, func(a, b suspect) int { return cmp.Or(cmp.Compare(a.topic, b.topic), a.partition-b.partition) })
+	leaders := map[int32]bool{}
+	for _, s := range suspects {
+		leaders[s.leader] = true
+	}
+	i := Incident{Application: id, Since: since, Topic: first.topic, Partition: first.partition, Partitions: len(suspects)}
+	w.attribute(&i, leaders, slack)
+	return i
+}
+
+// reportRewind ignores a jump without a disturbance, because operators reset offsets on purpose.
+func (w *Watch) reportRewind(id Application, suspects []suspect, r reading) {
+	key := incidentKey{id, true}
+	if old, exists := w.incidents[key]; len(suspects) == 0 || exists && old.Open() {
+		return
+	}
+	if i := w.describe(id, suspects, r.at, 0); i.After.Kind != "" {
+		i.Rewound = true
+		w.incidents[key] = i
+	}
+}
+
+// reportStall takes a stop without a disturbance for the end of a job, unless the application is
+// critical, or hangs with its members still in the group.
+func (w *Watch) reportStall(id Application, suspects []suspect, r reading, hangs bool) {
+	if !slices.ContainsFunc(suspects, func(s suspect) bool { return !s.stream.stopped }) {
+		return
+	}
+	earliest := slices.MinFunc(suspects, func(a, b suspect) int { return a.stream.okAt.Compare(b.stream.okAt) }).stream
+	key, since := incidentKey{id, false}, earliest.okAt
+	old, exists := w.incidents[key]
+	spreads := exists && old.Open()
+	if spreads {
+		since = old.Since
+	}
+	i := w.describe(id, suspects, since, earliest.longestPause+r.every)
+	if spreads && i.After.Kind == "" { // the watch has forgotten that disturbance
+		i.After = old.After
+	}
+	reported := spreads || i.After.Kind != "" || r.critical || hangs
+	for _, s := range suspects {
+		if s.stream.stopped = reported; !reported {
+			s.stream.endRun()
+		}
+	}
+	if reported {
+		w.incidents[key] = i
+	}
+}
+
+// Dismiss closes the incidents with these subjects. The application's other partitions stay watched.
+func (w *Watch) Dismiss(subjects map[string]bool) {
+	changed := false
+	for key, i := range w.incidents {
+		if !i.Open() || !subjects[i.Subject()] {
+			continue
+		}
+		i.Dismissed, changed = true, true
+		w.incidents[key] = i
+		for s := range w.apps[i.Application].steadyStreams {
+			if s.stopped && !i.Rewound {
+				s.endRun()
+			}
+		}
+	}
+	if changed {
+		w.summarize()
+	}
+}
+
+func (w *Watch) summarize() {
+	out := Summary{Learning: w.last.Sub(w.first) < learningTime}
+	confirmed, stopped := map[Application]time.Time{}, map[Application]bool{}
+	for id, app := range w.apps {
+		if app.denied {
+			out.Denied++
+		}
+		for s := range app.steadyStreams {
+			if earliest, seen := confirmed[id]; !app.denied && (!seen || s.confirmed.Before(earliest)) {
+				confirmed[id] = s.confirmed
+			}
+			if s.stopped {
+				stopped[id] = true
+			}
+		}
+	}
+	counted := map[Application]bool{}
+	for key, i := range w.incidents {
+		i.Critical = w.isCritical(i.Application)
+		i.Ended = i.Ended || i.Open() && !i.Rewound && !stopped[i.Application]
+		w.incidents[key], out.Incidents, counted[i.Application] = i, append(out.Incidents, i), true
+		if _, steady := confirmed[i.Application]; !steady && i.Dismissed { // the operator has decided to do without it
+			confirmed[i.Application] = w.last
+		}
+	}
+	slices.SortFunc(out.Incidents, func(a, b Incident) int {
+		// A topic is listed before a group, whose stop it may explain.
+		return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(b.Kind, a.Kind), cmp.Compare(a.Name, b.Name), a.Partition-b.Partition)
+	})
+	for id := range confirmed {
+		counted[id] = true
+	}
+	for id := range counted {
+		if id.Kind == Group {
+			out.Groups++
+		} else {
+			out.Topics++
+		}
+	}
+	for _, pattern := range w.critical {
+		out.Critical = append(out.Critical, w.stateOf(pattern, confirmed))
+	}
+	w.summary = out
+}
+
+func (w *Watch) stateOf(pattern Application, confirmed map[Application]time.Time) Critical {
+	c := Critical{Application: pattern}
+	for id, app := range w.apps {
+		if !pattern.matches(id) {
+			continue
+		}
+		c.Denied = c.Denied || app.denied
+		if at, watched := confirmed[id]; watched && (!c.Watched || at.Before(c.Confirmed)) {
+			c.Watched, c.Confirmed = true, at
+		}
+	}
+	return c
+}

@@ -1,0 +1,133 @@
+package traffic
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/sanitize"
+)
+
+// Kind is how an application shows in the cluster.
+type Kind string
+
+const (
+	Group Kind = "group"
+	Topic Kind = "topic"
+)
+
+// Application is a consumer group, or the producers of a topic.
+type Application struct {
+	Kind Kind   `json:"kind"`
+	Name string `json:"name"`
+}
+
+func (a Application) String() string { return string(a.Kind) + " " + sanitize.Line(a.Name) }
+
+// matches takes a name that ends in * as a prefix.
+func (a Application) matches(other Application) bool {
+	prefix, isPrefix := strings.CutSuffix(a.Name, "*")
+	return a == other || a.Kind == other.Kind && isPrefix && strings.HasPrefix(other.Name, prefix)
+}
+
+// Incident is the latest stop of an application, or the latest jump of its offsets.
+type Incident struct {
+	Application
+	Rewound  bool      `json:"rewound,omitempty"`
+	Critical bool      `json:"critical,omitempty"`
+	Since    time.Time `json:"since"`
+	// Ended is set when the application continues or is deleted, and Dismissed by an override.
+	Ended     bool `json:"ended,omitempty"`
+	Dismissed bool `json:"dismissed,omitempty"`
+	// After is the disturbance that preceded it, if any.
+	After Disturbance `json:"after,omitzero"`
+	// Broker is set if After restarted the preferred leader of all affected partitions.
+	Broker *int32 `json:"broker,omitempty"`
+	// Topic and Partition are the first of the affected Partitions. A topic that stops has only Topic.
+	Topic      string `json:"topic"`
+	Partition  int    `json:"partition"`
+	Partitions int    `json:"partitions"`
+}
+
+// Open reports whether the incident needs attention.
+func (i Incident) Open() bool { return !i.Ended && !i.Dismissed }
+
+// Subject identifies the incident in an override.
+func (i Incident) Subject() string {
+	return i.Application.String() + " at " + i.Since.UTC().Format(time.RFC3339)
+}
+
+func (i Incident) String() string {
+	after := i.Since.UTC().Format("15:04 UTC")
+	if i.After.Kind != "" {
+		after = i.After.String()
+	}
+	switch {
+	case i.Rewound:
+		return fmt.Sprintf("the offsets of %s jumped back after %s", i.Application, after)
+	case i.Kind == Topic:
+		return fmt.Sprintf("%s has received no records since %s", i.Application, after)
+	case i.Broker != nil:
+		return fmt.Sprintf("%s has not committed on broker %d's partitions since its restart", i.Application, *i.Broker)
+	default:
+		return fmt.Sprintf("%s has not committed since %s", i.Application, after)
+	}
+}
+
+// Summary is the result of the watch. It is never modified.
+type Summary struct {
+	// Groups and Topics count the steady applications, and those with an incident.
+	Groups int `json:"groups"`
+	Topics int `json:"topics"`
+	// Denied counts the groups that migrator may not describe.
+	Denied    int        `json:"denied_groups,omitempty"`
+	Incidents []Incident `json:"incidents,omitempty"`
+
+	// Learning is set until even an application that commits once a minute would be steady.
+	Learning bool       `json:"learning,omitempty"`
+	Critical []Critical `json:"-"`
+}
+
+// Critical is the state of one name or prefix that the user has marked.
+type Critical struct {
+	Application
+	Watched, Denied bool
+	// Confirmed is a time after which all its partitions have made progress, or had no work.
+	Confirmed time.Time
+}
+
+// Open returns the incidents that need attention.
+func (s Summary) Open() []Incident {
+	return slices.DeleteFunc(slices.Clone(s.Incidents), func(i Incident) bool { return !i.Open() })
+}
+
+// Count returns how many applications of a kind the incidents are about.
+func Count(incidents []Incident, kind Kind) int {
+	names := map[string]bool{}
+	for _, i := range incidents {
+		if i.Kind == kind {
+			names[i.Name] = true
+		}
+	}
+	return len(names)
+}
+
+// GroupsKept describes the groups without any incident.
+func (s Summary) GroupsKept() string {
+	return fmt.Sprintf("%s of %s active groups kept consuming", humanize.Thousands(s.Groups-Count(s.Incidents, Group)), humanize.Thousands(s.Groups))
+}
+
+// TopicsKept describes the topics without any incident.
+func (s Summary) TopicsKept() string {
+	return fmt.Sprintf("%s of %s active topics kept receiving records", humanize.Thousands(s.Topics-Count(s.Incidents, Topic)), humanize.Thousands(s.Topics))
+}
+
+// Unwatched is empty unless a permission is missing.
+func (s Summary) Unwatched() string {
+	if s.Denied == 0 {
+		return ""
+	}
+	return humanize.Count(s.Denied, "group is", "groups are") + " not watched, because migrator lacks the Describe permission"
+}

@@ -1,0 +1,52 @@
+package phases
+
+import (
+	"slices"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/traffic"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+// IncidentSet holds nothing. It gives the incidents of applications a verdict, which an override needs.
+const IncidentSet = "applications"
+
+// Soaking reports whether the soak clock can run.
+func Soaking(s record.State) bool { return soaking(s) }
+
+// WithApplicationGates adds the gates about the user's applications. Plans do not store them, so an
+// application can be marked as critical while a plan runs. step is the open or next one.
+func WithApplicationGates(sets []gates.Set, s record.State, step plan.Step, limits config.Gates, apps traffic.Summary) []gates.Set {
+	add := func(key, gate string) {
+		if i := slices.IndexFunc(sets, func(set gates.Set) bool { return set.Key == key }); i >= 0 {
+			sets[i].Gates = append(slices.Clip(sets[i].Gates), gate)
+		}
+	}
+	if limits.CommandInSoak && soaking(s) {
+		add(SoakSet, gates.OwnCommand)
+	}
+	if len(apps.Critical) > 0 && soaking(s) {
+		add(SoakSet, gates.CriticalApplications)
+	}
+	if len(apps.Critical) > 0 && canWaitForApplications(s, step) {
+		add(gates.StepKey(step.ID, "before"), gates.CriticalApplications)
+	}
+	shown := gates.Set{Key: IncidentSet, Need: 1}
+	for _, i := range apps.Incidents {
+		if gate := gates.GateOfIncident(i); !s.Finished && !slices.Contains(shown.Gates, gate) {
+			shown.Gates = append(shown.Gates, gate)
+		}
+	}
+	return append(sets, shown)
+}
+
+// canWaitForApplications is false for what may be the application's remedy, or is unsafe when half done.
+func canWaitForApplications(s record.State, step plan.Step) bool {
+	if s.Run == nil || !step.AffectsClients() || len(s.StoppedByUs()) > 0 {
+		return false
+	}
+	repairs := s.Run.Plan.Revert || s.Run.Plan.Suspends() || s.Adopting()
+	return !repairs && (!s.Finalizing() || s.Uncommitted())
+}
