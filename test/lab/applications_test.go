@@ -22,7 +22,7 @@ import (
 
 func TestApplications_KeepWorkingAndAHangIsNamed(t *testing.T) {
 	nightly(t)
-	c := startCluster(t, lab.Options{ExtraBroker: []string{"authorizer.class.name=" + aclAuthorizer, "allow.everyone.if.no.acl.found=true"}})
+	c := startCluster(t, lab.Options{})
 	admin := adminOf(t, c)
 	if _, err := admin.CreateTopics(t.Context(), 3, 3, nil, "orders", "invoices", "receipts", "idle"); err != nil {
 		t.Fatal(err)
@@ -31,14 +31,10 @@ func TestApplications_KeepWorkingAndAHangIsNamed(t *testing.T) {
 	yaml := quick()
 	yaml.Name, yaml.DrillKinds = "payments", []string{"clean"}
 	op := newOperator(t, c, yaml)
-	op.commitWithVersion("private", 7)
-	if _, err := admin.CreateACLs(t.Context(), kadm.NewACLs().Groups("private").ResourcePatternType(kadm.ACLPatternLiteral).Allow("User:owner").AllowHosts("*").Operations(kadm.OpRead)); err != nil {
-		t.Fatal(err)
-	}
 	op.drive(5*time.Minute, offers("load"))
-	op.until("four groups are steady, and one is not watched", 3*time.Minute, func() bool {
+	op.until("four groups are steady", 3*time.Minute, func() bool {
 		a := op.status().Applications
-		return a != nil && a.Groups == 4 && a.Denied == 1
+		return a != nil && a.Groups == 4
 	})
 	op.drive(10*time.Minute, offers("dual-write"))
 	op.goesBack(cluster.Initial, nil)
@@ -81,11 +77,28 @@ func TestApplications_KeepWorkingAndAHangIsNamed(t *testing.T) {
 	pack := t.TempDir()
 	op.must("migration", "evidence", op.name, "--out", pack)
 	report := read(t, pack+"/report.html")
-	for _, want := range []string{"3 of 4 active groups kept consuming", ">group billing stopped; 1 group is not watched"} {
+	for _, want := range []string{"3 of 4 active groups kept consuming", ">group billing stopped<"} {
 		if !strings.Contains(report, want) {
 			t.Errorf("the report lacks %q: %s", want, regexp.MustCompile(`.{0,20}active groups.{0,400}`).FindString(report))
 		}
 	}
+}
+
+func TestApplications_ADeniedGroupIsCounted(t *testing.T) {
+	nightly(t)
+	c := startCluster(t, lab.Options{Brokers: 1, ExtraBroker: []string{"authorizer.class.name=" + aclAuthorizer, "allow.everyone.if.no.acl.found=true"}})
+	admin, op := adminOf(t, c), newOperator(t, c, lab.YAMLOptions{Name: "payments"})
+	if _, err := admin.CreateTopic(t.Context(), 1, 1, nil, "idle"); err != nil {
+		t.Fatal(err)
+	}
+	op.commitWithVersion("private", 7)
+	if _, err := admin.CreateACLs(t.Context(), kadm.NewACLs().Groups("private").ResourcePatternType(kadm.ACLPatternLiteral).Allow("User:owner").AllowHosts("*").Operations(kadm.OpRead)); err != nil {
+		t.Fatal(err)
+	}
+	op.until("the status says so", time.Minute, func() bool {
+		_, out, _ := op.run("status", op.name, "--all")
+		return strings.Contains(out, "1 group is not watched")
+	})
 }
 
 func startBilling(t *testing.T, c *lab.Cluster) *kgo.Client {

@@ -413,6 +413,7 @@ suites:
     package: test/lab
     tests:
       - TestApplications_KeepWorkingAndAHangIsNamed
+      - TestApplications_ADeniedGroupIsCounted
 
   - name: disks
     package: test/lab
