@@ -24,6 +24,9 @@ func WithApplicationGates(sets []gates.Set, s record.State, step plan.Step, limi
 			sets[i].Gates = append(slices.Clip(sets[i].Gates), gate)
 		}
 	}
+	if NeedsGateCommand(s, step, limits) {
+		add(gates.StepKey(step.ID, "before"), gates.OwnCommand)
+	}
 	if limits.CommandInSoak && soaking(s) {
 		add(SoakSet, gates.OwnCommand)
 	}
@@ -40,6 +43,12 @@ func WithApplicationGates(sets []gates.Set, s record.State, step plan.Step, limi
 		}
 	}
 	return append(sets, shown)
+}
+
+// NeedsGateCommand is also true if the command was configured after the approval.
+func NeedsGateCommand(s record.State, step plan.Step, limits config.Gates) bool {
+	added := len(limits.Command) > 0 && step.Kind == plan.Roll && slices.Contains(step.Before, gates.NoOtherDown)
+	return (added || slices.Contains(step.Before, gates.OwnCommand)) && len(s.StoppedByUs()) == 0
 }
 
 // canWaitForApplications is false for what may be the application's remedy, or is unsafe when half done.

@@ -59,12 +59,9 @@ func (o *Observer) runGateCommand(ctx context.Context, batch []int32, env []stri
 	if err != nil {
 		return facts.Own{Batch: batch, Exit: -1, Said: cause(err)}
 	}
-	output := strings.TrimSpace(res.Stderr)
-	if output == "" {
-		output = strings.TrimSpace(res.Stdout)
-	}
+	output := strings.TrimSpace(sanitize.Line(strings.TrimSpace(res.Stdout)) + " " + sanitize.Line(strings.TrimSpace(res.Stderr)))
 	if output == "" {
 		output = "no output"
 	}
-	return facts.Own{Batch: batch, Exit: res.Exit, Said: sanitize.Line(output)}
+	return facts.Own{Batch: batch, Exit: res.Exit, Said: output}
 }

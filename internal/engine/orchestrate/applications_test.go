@@ -107,6 +107,13 @@ func TestApplications(t *testing.T) {
 			f.give(orchestrate.Resume)
 			f.expect("the end of the revert", isOffered("initial"))
 		},
+		"gates.command is added during a plan": func(f *fork) {
+			f.approveAndPause()
+			f.c.SetGateCommand(func([]int32) (int, string) { return 2, "no data" })
+			f.restart(func(m *config.Migration) { m.Gates.Command = []string{"check"} })
+			f.stopsNothing(func() { f.give(orchestrate.Resume) })
+			f.expect("the advice", func(s status.Status) bool { return strings.HasPrefix(s.Story.ToDo, "Fix gates.command") })
+		},
 		"gates.command pauses the soak": func(f *fork) {
 			f.reach(isOffered("dual-write"))
 			var exit atomic.Int32

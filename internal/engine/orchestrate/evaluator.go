@@ -109,7 +109,7 @@ func (e *evaluator) judge() {
 
 func (e *evaluator) gateSets() []gates.Set {
 	sets := append(phases.Sets(e.rec.state, e.Snapshot, e.rec.inv, e.Ahead, e.cfg.Gates.GoodPolls), e.Course.Sets(e.rec.state, e.cfg.Gates.GoodPolls)...)
-	if len(e.Traffic.Critical)+len(e.Traffic.Incidents) == 0 && !e.cfg.Gates.CommandInSoak {
+	if len(e.Traffic.Critical)+len(e.Traffic.Incidents)+len(e.cfg.Gates.Command) == 0 {
 		return sets
 	}
 	step, _, _ := e.upcomingStep()

@@ -37,7 +37,7 @@ func (e *evaluator) gateCommandBatch() []int32 {
 	if ok && len(e.Ahead.Own) > 0 {
 		return e.Ahead.Own
 	}
-	if !ok || !slices.Contains(step.Before, gates.OwnCommand) || len(e.rec.state.StoppedByUs()) > 0 {
+	if !ok || !phases.NeedsGateCommand(e.rec.state, step, e.cfg.Gates) {
 		return nil
 	}
 	return e.rec.state.Left(step.Batch)

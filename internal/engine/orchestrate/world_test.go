@@ -186,6 +186,7 @@ func (w *world) Round(context.Context, observe.Want) facts.Snapshot {
 		s.Migration = known(facts.MigrationZnode{Present: true, ControllerID: ptr(int32(3002)), ControllerEpoch: ptr(int32(3)), Offset: ptr(int64(499)), Version: int32(w.writes)})
 	}
 	s.ZKTopics = known(facts.ZKTopics{Topics: map[string]facts.ZKTopic{"orders": {ID: "id", HasID: true, Partitions: zk}}, Settings: known(kraftlog.Settings{})})
+	s.ZKCommits = known(facts.ZKCommits{})
 	s.Logins = known(map[int32]facts.LoginCheck{3001: {}, 3002: {}, 3003: {}})
 	s.Quorum[3002] = known(leader)
 	s.Log = known(facts.Log{Leader: 3002, Epoch: 3, HighWatermark: 500, Image: image})

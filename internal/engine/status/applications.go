@@ -92,9 +92,12 @@ func evidenceOf(i traffic.Incident) string {
 	case i.Rewound && i.Kind == traffic.Topic:
 		return "the end offset of " + where + " has decreased, so records may be lost"
 	case i.Rewound:
-		return "the committed offset of " + where + " has decreased, so the group reads records again"
+		return "the committed offset of " + where + " has decreased or is gone, so the group repeats or skips records"
 	case i.Kind == traffic.Topic:
-		return "it received records steadily until " + formatClock(i.Since) + "; its producers have stopped, or a transaction is hanging"
+		if i.Partition < 0 {
+			where = "it"
+		}
+		return where + " received records steadily until " + formatClock(i.Since) + "; its producers have stopped, or a transaction is hanging"
 	default:
 		return "it committed steadily until " + formatClock(i.Since) + ", and records are waiting in " + where
 	}

@@ -227,6 +227,9 @@ func polledSince(in *Input, v gates.Judged) time.Time {
 }
 
 func unknownGate(in *Input, v gates.Verdict) Problem {
+	if v.Gate == gates.OwnCommand {
+		return Problem{Gates: []string{v.Gate}, Cause: v.Reason().Summary, Action: "Fix gates.command or the system that it queries, or remove it from migrations.yaml and reload the service."}
+	}
 	target := "the service that the cause names"
 	if len(v.Machines) > 0 {
 		target = humanize.Plural(len(v.Machines), "the host of ", "the hosts of ") + nodeList(*in, v.Machines)

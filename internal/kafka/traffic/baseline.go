@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// Steady lists the steady partitions of one application on one topic.
+// Steady lists the steady streams of one application on one topic.
 type Steady struct {
 	Application
 	Topic        string        `json:"topic"`
-	Partitions   []int         `json:"partitions"`
+	Streams      []int         `json:"streams"`
 	LongestPause time.Duration `json:"longest_pause,omitempty"`
 }
 
@@ -22,10 +22,10 @@ func (w *Watch) Baseline() (out []Steady) {
 			entry := Steady{Application: id, Topic: topic}
 			for p := range f.streams {
 				if s := &f.streams[p]; s.steady {
-					entry.Partitions, entry.LongestPause = append(entry.Partitions, p), max(entry.LongestPause, s.longestPause.Round(time.Second))
+					entry.Streams, entry.LongestPause = append(entry.Streams, p), max(entry.LongestPause, s.longestPause.Round(time.Second))
 				}
 			}
-			if len(entry.Partitions) > 0 {
+			if len(entry.Streams) > 0 {
 				out = append(out, entry)
 			}
 		}
@@ -38,18 +38,21 @@ func (w *Watch) Baseline() (out []Steady) {
 
 // Restore continues an earlier watch, whose disturbances must have been noted.
 func (w *Watch) Restore(baseline []Steady, incidents []Incident) {
-	restore := func(id Application, topic string, partition int) *stream {
-		s := &w.application(id).feed(topic, "", partition+1).streams[partition]
+	restore := func(id Application, topic string, index int) *stream {
+		s := &w.application(id).feed(topic, "", index+1).streams[index]
 		s.steady, s.moves, s.okAt = true, minMoves, w.DisturbedUntil()
 		return s
 	}
 	for _, entry := range baseline {
-		for _, p := range entry.Partitions {
+		for _, p := range entry.Streams {
 			restore(entry.Application, entry.Topic, p).longestPause = entry.LongestPause
 		}
 	}
 	for _, i := range incidents {
 		if w.incidents[incidentKey{i.Application, i.Rewound}] = i; i.Open() && !i.Rewound {
+			if i.Kind == Topic {
+				i.Partition -= wholeTopic
+			}
 			restore(i.Application, i.Topic, i.Partition).stopped = true
 		}
 	}

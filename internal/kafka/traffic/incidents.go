@@ -43,8 +43,8 @@ func (w *Watch) reportRewind(id Application, suspects []suspect, r reading) {
 }
 
 // reportStall takes a stop without a disturbance for the end of a job, unless the application is
-// critical, or hangs with its members still in the group.
-func (w *Watch) reportStall(id Application, suspects []suspect, r reading, hangs bool) {
+// critical, or is known to be no job.
+func (w *Watch) reportStall(id Application, suspects []suspect, r reading, isNoJob bool) {
 	if !slices.ContainsFunc(suspects, func(s suspect) bool { return !s.stream.stopped }) {
 		return
 	}
@@ -59,7 +59,10 @@ func (w *Watch) reportStall(id Application, suspects []suspect, r reading, hangs
 	if spreads && i.After.Kind == "" { // the watch has forgotten that disturbance
 		i.After = old.After
 	}
-	reported := spreads || i.After.Kind != "" || r.critical || hangs
+	for s := range w.apps[id].steadyStreams {
+		i.Partial = i.Partial || s.stall == 0 && s.idle == 0
+	}
+	reported := spreads || i.After.Kind != "" || r.critical || isNoJob
 	for _, s := range suspects {
 		if s.stream.stopped = reported; !reported {
 			s.stream.endRun()

@@ -16,8 +16,10 @@ const (
 	forgetting = 240
 
 	minMoves = 3
-	// minTopicRecords keeps a few sporadic records from looking steady.
-	minTopicRecords = 20
+	// minTopicEvents keeps a few sporadic records, or bursts of them, from looking steady.
+	minTopicEvents = 20
+	// A consumer that is this many times slower than before is in a crash loop.
+	crawlFactor = 20
 	// minLag allows for a transaction marker, and for clients that commit the last offset instead of the next.
 	minLag = 3
 	// A backlog of this size needs commits even if the topic is idle.
@@ -28,8 +30,7 @@ const (
 	maxProbation = 6 * time.Hour
 )
 
-// stream follows one offset: a group's commits on one partition, or the records of a whole topic.
-// A topic is not followed by partition, because a producer can stay with one partition for minutes.
+// stream follows one offset: a group's commits on one partition, or the records of a topic or partition.
 type stream struct {
 	read            bool
 	offset, earlier int64 // earlier is the offset before the last move
@@ -42,6 +43,7 @@ type stream struct {
 	longestPause   time.Duration
 	// A run must outlast its probation, which is long for a stream that has been on and off.
 	lastRun, probation time.Duration
+	wasRegular         bool // the last run had only short pauses
 
 	okAt        time.Time // the last sample at which it had moved, or had no work
 	confirmed   time.Time // it has worked since then
@@ -73,7 +75,10 @@ func (s *stream) see(r reading) outcome {
 	switch {
 	case !s.read:
 		s.read, s.offset, s.earlier, s.endAtMove, s.movedAt = true, r.offset, r.offset, r.end, r.at
-		s.okAt = cmp.Or(s.okAt, r.at)
+		s.okAt, s.began = cmp.Or(s.okAt, r.at), r.at
+	case s.crawls(r):
+		s.offset = r.offset
+		return s.wait(r)
 	case r.offset != s.offset:
 		jumped := s.steady && r.offset < min(s.earlier, s.offset) // a rebalance repeats less than that
 		if s.move(r); jumped {
@@ -87,21 +92,29 @@ func (s *stream) see(r reading) outcome {
 	return unremarkable
 }
 
+func (s *stream) crawls(r reading) bool {
+	usual := min(s.records/int64(max(s.moves, 1)), r.end-s.endAtMove)
+	progress := r.offset - s.offset
+	return s.steady && !r.ofTopic && r.end-r.offset >= backlog && progress > 0 && progress*crawlFactor < usual
+}
+
 func (s *stream) hasWork(r reading) bool {
 	lag := r.end - r.offset
 	return r.ofTopic || lag >= backlog || lag >= minLag && (s.stopped || r.end-s.endAtMove >= minLag)
 }
 
 func (s *stream) move(r reading) {
-	if s.stopped && !r.disturbed && !r.critical { // it pauses for reasons of its own
+	irregular := s.longestPause > 0 && s.stall > steadyGap && (r.ofTopic && !s.stopped || !r.disturbed)
+	if irregular && !r.critical {
 		s.endRun()
 	}
 	switch pause := r.at.Sub(s.movedAt); {
 	case s.moves == 0:
-		if s.began, s.probation = r.at, 0; pause > steadyGap+r.every {
+		redeployed := s.lastRun >= longRun && pause <= Aftermath && s.wasRegular
+		if s.began, s.probation = r.at, 0; pause > steadyGap+r.every && !redeployed {
 			s.probation = min(max(pause, min(2*s.lastRun, 10*pause)), maxProbation)
 		}
-	case !s.steady || !r.disturbed: // a pause at a restart is not its rhythm
+	case s.pausedByItself(r):
 		s.longestPause = max(s.longestPause-r.span/forgetting, min(s.stall, steadyGap))
 	}
 	s.moves++
@@ -112,9 +125,17 @@ func (s *stream) move(r reading) {
 	s.steady = s.steady || s.hasProvenSteady(r)
 }
 
+// pausedByItself is false for an outage, and for the rebalance at a restart.
+func (s *stream) pausedByItself(r reading) bool {
+	if s.stopped {
+		return !r.disturbed && s.stall < Aftermath
+	}
+	return r.ofTopic || !s.steady || !r.disturbed
+}
+
 func (s *stream) hasProvenSteady(r reading) bool {
 	run := r.at.Sub(s.began)
-	sporadic := r.ofTopic && s.records < minTopicRecords
+	sporadic := r.ofTopic && (s.records < minTopicEvents || s.longestPause > 0 && s.moves < minTopicEvents)
 	mayBeBatch := run < s.probation || run < longRun && s.began.After(r.learnUntil)
 	return s.moves >= minMoves && (r.critical || !sporadic && !mayBeBatch)
 }
@@ -124,17 +145,25 @@ func (s *stream) wait(r reading) outcome {
 		r.span /= rebalanceDiscount
 	}
 	s.stall += r.span
-	factor := time.Duration(2)
-	if r.ofTopic { // nothing shows that its producers have work
-		factor = 4
-	}
 	switch {
 	case !s.steady && s.stall > steadyGap:
 		s.endRun()
-	case s.steady && s.stall >= max(minStall, factor*(s.longestPause+r.every)):
+	case s.steady && s.stall >= s.stallLimit(r):
 		return stalled
 	}
 	return unremarkable
+}
+
+// stallLimit is longer if the stream has pauses of its own, and nothing else suggests a fault.
+func (s *stream) stallLimit(r reading) time.Duration {
+	intervals := time.Duration(2)
+	switch {
+	case s.longestPause > 0 && !r.critical && (r.ofTopic || !r.disturbed):
+		intervals = 8
+	case r.ofTopic: // nothing shows that its producers have work
+		intervals = 4
+	}
+	return max(minStall, intervals*(s.longestPause+r.every))
 }
 
 func (s *stream) rest(r reading) {
@@ -147,7 +176,7 @@ func (s *stream) rest(r reading) {
 
 func (s *stream) endRun() {
 	if s.moves > 0 {
-		s.lastRun = min(s.movedAt.Sub(s.began), maxProbation)
+		s.lastRun, s.wasRegular = min(s.movedAt.Sub(s.began), maxProbation), s.longestPause <= minStall/2
 	}
 	s.steady, s.stopped, s.moves, s.records, s.longestPause = false, false, 0, 0, 0
 }

@@ -45,10 +45,12 @@ type Incident struct {
 	After Disturbance `json:"after,omitzero"`
 	// Broker is set if After restarted the preferred leader of all affected partitions.
 	Broker *int32 `json:"broker,omitempty"`
-	// Topic and Partition are the first of the affected Partitions. A topic that stops has only Topic.
+	// Topic and Partition are the first of the affected Partitions. Partition is -1 for a whole topic.
 	Topic      string `json:"topic"`
 	Partition  int    `json:"partition"`
 	Partitions int    `json:"partitions"`
+	// Partial is set if other partitions keep working.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // Open reports whether the incident needs attention.
@@ -64,15 +66,19 @@ func (i Incident) String() string {
 	if i.After.Kind != "" {
 		after = i.After.String()
 	}
+	symptom := "has not committed"
+	if i.Kind == Topic {
+		symptom = "has received no records"
+	}
 	switch {
 	case i.Rewound:
 		return fmt.Sprintf("the offsets of %s jumped back after %s", i.Application, after)
-	case i.Kind == Topic:
-		return fmt.Sprintf("%s has received no records since %s", i.Application, after)
 	case i.Broker != nil:
-		return fmt.Sprintf("%s has not committed on broker %d's partitions since its restart", i.Application, *i.Broker)
+		return fmt.Sprintf("%s %s on broker %d's partitions since its restart", i.Application, symptom, *i.Broker)
+	case i.Partial:
+		return fmt.Sprintf("%s %s on %s since %s", i.Application, symptom, humanize.Count(i.Partitions, "partition", "partitions"), after)
 	default:
-		return fmt.Sprintf("%s has not committed since %s", i.Application, after)
+		return fmt.Sprintf("%s %s since %s", i.Application, symptom, after)
 	}
 }
 

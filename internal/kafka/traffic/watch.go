@@ -36,7 +36,8 @@ type application struct {
 // feed is an application's use of one topic.
 type feed struct {
 	topicID string
-	streams []stream // one for each partition of a group, and one in all for a topic
+	streams []stream // one for each partition; a topic has one for all of them first
+	evenFor int      // the consecutive samples in which all partitions of a topic have advanced
 	ends    []int64  // of a topic's partitions
 }
 
@@ -83,7 +84,7 @@ func (w *Watch) See(fact facts.Fact[facts.Offsets], m Migration) {
 	for name, group := range sample.Groups {
 		w.seeGroup(Application{Group, name}, group, sample.Topics, r, m)
 	}
-	w.forgetDeleted(sample, r.span)
+	w.forgetDeleted(sample, r)
 	w.last = at
 	w.summarize()
 }
@@ -103,39 +104,16 @@ func (a *application) feed(topic, id string, streams int) *feed {
 		a.feeds[topic] = f
 	}
 	f.topicID = cmp.Or(id, f.topicID)
-	f.streams = append(f.streams, make([]stream, max(0, streams-len(f.streams)))...)
+	f.grow(streams)
 	return f
+}
+
+func (f *feed) grow(streams int) {
+	f.streams = append(f.streams, make([]stream, max(0, streams-len(f.streams)))...)
 }
 
 func (w *Watch) isCritical(id Application) bool {
 	return slices.ContainsFunc(w.critical, func(c Application) bool { return c.matches(id) })
-}
-
-func (w *Watch) seeTopic(id Application, topic facts.TopicEnds, r reading) {
-	f := w.application(id).feed(id.Name, topic.ID, 1)
-	s := &f.streams[0]
-	r.ofTopic, r.critical, r.offset = true, w.isCritical(id), s.offset
-	var truncated []suspect
-	for p, end := range topic.Ends {
-		if p == len(f.ends) {
-			f.ends = append(f.ends, facts.NoOffset)
-		}
-		switch {
-		case end == facts.NoOffset:
-			continue
-		case f.ends[p] == facts.NoOffset:
-		case end >= f.ends[p]:
-			r.offset += end - f.ends[p]
-		case s.steady:
-			truncated = append(truncated, suspect{s, id.Name, p, topic.Leaders[p]})
-		}
-		f.ends[p] = end
-	}
-	w.reportRewind(id, truncated, r)
-	conclusive := r.offset != s.offset || !slices.Contains(topic.Ends, facts.NoOffset)
-	if conclusive && s.see(r) == stalled {
-		w.reportStall(id, []suspect{{s, id.Name, 0, -1}}, r, false)
-	}
 }
 
 func (w *Watch) seeGroup(id Application, group facts.GroupOffsets, topics map[string]facts.TopicEnds, r reading, m Migration) {
@@ -153,6 +131,9 @@ func (w *Watch) seeGroup(id Application, group facts.GroupOffsets, topics map[st
 			s := &f.streams[p]
 			switch r.offset, r.end = offset, topic.Ends[p]; {
 			case offset == facts.NoOffset:
+				if s.steady && !s.stopped {
+					found[rewound] = append(found[rewound], suspect{s, name, p, topic.Leaders[p]})
+				}
 				*s = stream{}
 			case r.end != facts.NoOffset:
 				if result := s.see(r); result != unremarkable {
@@ -162,24 +143,42 @@ func (w *Watch) seeGroup(id Application, group facts.GroupOffsets, topics map[st
 		}
 	}
 	w.reportRewind(id, found[rewound], r)
-	w.reportStall(id, found[stalled], r, group.HasMembers && m.UnderWay)
+	isService := slices.ContainsFunc(found[stalled], func(s suspect) bool { return r.at.Sub(s.stream.began) > maxProbation })
+	w.reportStall(id, found[stalled], r, m.UnderWay && (group.HasMembers || isService))
 }
 
-func (w *Watch) forgetDeleted(sample facts.Offsets, span time.Duration) {
+func (w *Watch) forgetDeleted(sample facts.Offsets, r reading) {
 	for id, app := range w.apps {
 		_, exists := sample.Topics[id.Name]
 		if id.Kind == Group {
-			_, exists = sample.Groups[id.Name]
+			exists = sample.Groups[id.Name].Committed != nil || sample.Groups[id.Name].Denied
 		}
 		switch {
 		case exists:
 			app.missing = 0
 		case id.Kind == Topic || sample.AllListed:
-			if app.missing += span; app.missing >= deletedAfter {
+			if app.missing += r.span; app.missing >= deletedAfter {
+				w.reportRewind(id, app.lostOffsets(sample.Topics), r)
 				delete(w.apps, id)
 			}
 		}
 	}
+}
+
+// lostOffsets returns the partitions on which a vanished group was working. It returns none if the
+// group had stopped, because its deletion is then intended.
+func (a *application) lostOffsets(topics map[string]facts.TopicEnds) (lost []suspect) {
+	for name, f := range a.feeds {
+		for p := range min(len(f.streams), len(topics[name].Leaders)) {
+			switch s := &f.streams[p]; {
+			case s.stopped:
+				return nil
+			case s.steady && topics[name].ID == f.topicID:
+				lost = append(lost, suspect{s, name, p, topics[name].Leaders[p]})
+			}
+		}
+	}
+	return lost
 }
 
 // steadyStreams is empty for a deleted application, which is nil.

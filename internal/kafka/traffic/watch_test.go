@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -78,8 +79,36 @@ func TestWatch_NamesWhatStops(t *testing.T) {
 		"an endless rebalance":    {func(s *shop) { s.restart(1); s.group.Rebalancing = true; s.pause(7 * time.Minute) }, "group billing has not committed since the restart of broker 1"},
 		"a hang in the soak":      {func(s *shop) { s.restart(1); s.run(time.Hour); s.pause(time.Minute) }, "group billing has not committed since 04:05 UTC"},
 		"producers":               {func(s *shop) { s.restart(1); s.rate = [2]int64{}; s.run(time.Minute) }, "topic orders has received no records since the restart of broker 1"},
-		"a reset group":           {func(s *shop) { s.restart(1); s.committed[0] = 7; s.pause(every); s.run(time.Hour) }, "the offsets of group billing jumped back after the restart of broker 1"},
-		"a truncated topic":       {func(s *shop) { s.restart(1); s.topic.Ends[0] -= 70; s.pause(every) }, "the offsets of topic orders jumped back after the restart of broker 1"},
+		"a producer stuck on one broker": {func(s *shop) {
+			s.run(time.Minute)
+			s.restart(2)
+			s.rate[1] = 0
+			s.run(time.Minute)
+			s.replaceService(nil)
+			s.run(time.Hour)
+		},
+			"topic orders has received no records on broker 2's partitions since its restart"},
+		"a crash loop": {func(s *shop) {
+			s.restart(2)
+			s.hung[1] = true
+			for range 10 {
+				s.committed[1]++
+				s.run(3 * every)
+			}
+		}, onBroker2},
+		"a hang after a deployment": {func(s *shop) { s.run(time.Hour); s.pause(2 * time.Minute); s.run(time.Minute); hang(s) }, onBroker2},
+		"a hang after a repair":     {func(s *shop) { s.restart(1); s.pause(20 * time.Minute); s.run(time.Minute); hang(s) }, onBroker2},
+		"a crash in the soak": {func(s *shop) {
+			s.restart(1)
+			s.run(7 * time.Hour)
+			s.group.HasMembers = false
+			s.hung[0] = true
+			s.run(time.Minute)
+		},
+			"group billing has not committed on 1 partition since 10:05 UTC"},
+		"vanished offsets":  {func(s *shop) { s.restart(1); s.unlisted = true; s.run(3 * time.Minute) }, "the offsets of group billing jumped back after the restart of broker 1"},
+		"a reset group":     {func(s *shop) { s.restart(1); s.committed[0] = 7; s.pause(every); s.run(time.Hour) }, "the offsets of group billing jumped back after the restart of broker 1"},
+		"a truncated topic": {func(s *shop) { s.restart(1); s.topic.Ends[0] -= 70; s.pause(every) }, "the offsets of topic orders jumped back after the restart of broker 1"},
 		"a hang without a service": {func(s *shop) {
 			s.restart(2)
 			s.replaceService(s.Baseline())
@@ -107,8 +136,14 @@ func TestWatch_NamesWhatStops(t *testing.T) {
 
 func TestWatch_IgnoresOrdinaryPauses(t *testing.T) {
 	for name, play := range map[string]func(*shop){
-		"a rebalance":        func(s *shop) { s.restart(1); s.group.Rebalancing = true; s.pause(5 * time.Minute) },
-		"an idle partition":  func(s *shop) { s.restart(1); s.rate[0] = 0; s.run(2 * time.Hour) },
+		"a rebalance": func(s *shop) { s.restart(1); s.group.Rebalancing = true; s.pause(5 * time.Minute) },
+		"a sticky producer": func(s *shop) {
+			s.rate[0] = 0
+			s.run(time.Minute)
+			s.restart(1)
+			s.rate = [2]int64{50, 0}
+			s.run(2 * time.Hour)
+		},
 		"an idle topic":      func(s *shop) { s.rate = [2]int64{}; s.run(5 * time.Minute); s.restart(1); s.run(time.Hour) },
 		"a moved group":      func(s *shop) { s.restart(1); s.unlisted = true; s.pause(90 * time.Second) },
 		"a recreated topic":  func(s *shop) { s.restart(1); s.topic.ID = "b"; clear(s.topic.Ends); s.run(time.Minute) },
@@ -163,6 +198,30 @@ func TestWatch_ConfirmsCriticalGroupsOnEveryPartition(t *testing.T) {
 	}
 	if s.pause(3 * time.Minute); !slices.ContainsFunc(s.Summary().Open(), func(i Incident) bool { return i.Critical }) {
 		t.Error("a stop without a restart was ignored")
+	}
+}
+
+func TestWatch_IgnoresRandomBursts(t *testing.T) {
+	random, w, start := rand.New(rand.NewPCG(1, 1)), New(nil, nil), time.Unix(1e9, 0)
+	ends, sample := make([]int64, 300), facts.Offsets{Every: every, Topics: map[string]facts.TopicEnds{}}
+	for i := range ends {
+		sample.Topics[fmt.Sprint(i)] = facts.TopicEnds{Ends: ends[i : i+1], Leaders: []int32{1}}
+	}
+	var m Migration
+	for now := start; now.Sub(start) < 2*time.Hour; now = now.Add(every) {
+		if now.Sub(start) >= time.Hour {
+			m.PlanApproved = start.Add(time.Hour)
+			w.Note(Disturbance{Kind: Takeover, From: m.PlanApproved, To: now})
+		}
+		for i := range ends {
+			if random.IntN(len(ends)) <= i {
+				ends[i] += 20
+			}
+		}
+		w.See(facts.Known(sample, "test", now), m)
+	}
+	if s := w.Summary(); len(s.Incidents) > 0 || s.Topics < len(ends)/3 {
+		t.Errorf("%d topics are watched: %v", s.Topics, s.Incidents)
 	}
 }
 

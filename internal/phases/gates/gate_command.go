@@ -43,7 +43,11 @@ func judgeOwnCommand(l *look) {
 		l.unsure("%s", describeExit(last))
 		return
 	}
-	switch result, ok := use(l, "the result of gates.command", l.v.Snapshot.Own); {
+	rule := ageRule{limit: l.v.Settings.MaxFactAge, afterEffect: true}
+	if l.v.Soaking { // a result must last until the next run has ended
+		rule.limit *= 3
+	}
+	switch result, ok := useAged(l, "the result of gates.command", l.v.Snapshot.Own, rule); {
 	case !ok:
 	case !slices.Equal(result.Batch, batch):
 		l.unsure("gates.command has not run for %s yet", subject)
@@ -59,7 +63,7 @@ func describeExit(result facts.Own) string {
 	case result.Exit < 0:
 		return "gates.command has no result: " + result.Said
 	case result.Exit > 1:
-		return fmt.Sprintf("exit code %d, which means neither allow (0) nor block (1): %s", result.Exit, result.Said)
+		return fmt.Sprintf("gates.command returned exit code %d, which means neither allow (0) nor block (1): %s", result.Exit, result.Said)
 	default:
 		return fmt.Sprintf("exit code %d: %s", result.Exit, result.Said)
 	}
