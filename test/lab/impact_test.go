@@ -235,7 +235,13 @@ func (r *impactTrial) byHand() {
 		restart(id, func(file string) string { return file + quorum })
 	}
 	r.observeTakeover()
-	r.proxy.delay.Store(0) // to reach the same starting point sooner
+	r.proxy.delay.Store(0)               // to reach the same starting point sooner
+	for _, id := range r.c.BrokerIDs() { // a leader whose ISR change was lost at the takeover needs a restart
+		patience := time.Now().Add(15 * time.Second)
+		if r.await(func() bool { return r.fullISRs() || time.Now().After(patience) }); !r.fullISRs() {
+			r.check(r.c.Stop(r.t.Context(), fmt.Sprint(id)), r.c.Start(r.t.Context(), fmt.Sprint(id)))
+		}
+	}
 	r.await(r.fullISRs)
 	p, periods := startProducers(r.t, r.c, r.sample), map[string]timeSpan{}
 	r.electAll()
