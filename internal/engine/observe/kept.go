@@ -146,6 +146,8 @@ func (o *Observer) keptReads(ctx context.Context, want Want) []read {
 	if want.ZKCommits {
 		first := o.zkCommits.refresh(ctx, o, zkCommitsSource, zkCommitsEvery, preflightLimit, o.sources.zk.commits)
 		reads = append(reads, taken(o, &o.zkCommits, zkCommitsSource, first, func(s *facts.Snapshot, f facts.Fact[facts.ZKCommits]) { s.ZKCommits = f }))
+	} else {
+		o.zkCommits.discard(o.deps.Now()) // a group may begin to commit during a plan
 	}
 	if want.WayBack {
 		o.notices.refresh(ctx, o, noticesSource, wayBackEvery, scanLimit, o.sources.zk.notices)

@@ -215,7 +215,7 @@ func New(cfg config.Migration, deps Deps) (*Machine, error) {
 	}
 	m.run.inherited = state.Section() == plan.HandoverSection
 	m.incidents = newIncidentLog(m.rec)
-	m.eval.restoreTraffic()
+	m.eval.restoreTraffic(deps.Predecessor)
 	m.loadSeries()
 	// Who asks before the loop runs gets an answer that explains itself.
 	m.run.decision = phases.Decide(state, m.run.situation(), deps.Now())

@@ -42,8 +42,15 @@ func (e *evaluator) disturbanceOf(step plan.Step) traffic.DisturbanceKind {
 	}
 }
 
-// restoreTraffic continues the watch of the previous service.
-func (e *evaluator) restoreTraffic() {
+// restoreTraffic continues the watch of the previous machine or service. Only the former has
+// the history that identifies batch jobs.
+func (e *evaluator) restoreTraffic(predecessor *Machine) {
+	if predecessor != nil {
+		e.watch = predecessor.eval.watch
+		e.watch.SetCritical(e.cfg.Gates.CriticalGroups, e.cfg.Gates.CriticalTopics)
+		e.Traffic = e.watch.Summary()
+		return
+	}
 	s := e.rec.state
 	for _, id := range slices.SortedFunc(maps.Keys(s.Restarts), func(a, b int32) int { return cmp.Or(s.Restarts[a].Compare(s.Restarts[b]), cmp.Compare(a, b)) }) {
 		if batch := []int32{id}; slices.Contains(cluster.IDs(e.rec.inv.Brokers), id) {

@@ -158,5 +158,8 @@ func (r Revert) needsQuorum(in *Input) bool {
 
 // mayHoldRevert is false for a problem that is over, and for one whose remedy is the revert.
 func (p Problem) mayHoldRevert() bool {
+	if slices.Contains([]ConditionID{ApplicationStopped, gates.CriticalApplications, gates.NoZKCommits}, p.ID) {
+		return false
+	}
 	return p.rank < background && !p.Recovering && p.ID != soakReset && p.ID != quotaStale && (p.Command == nil || !slices.Contains([]string{"revert", "journal"}, p.Command.Verb))
 }

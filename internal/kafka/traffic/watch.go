@@ -44,14 +44,20 @@ type feed struct {
 // New returns a watch that has learned nothing.
 func New(criticalGroups, criticalTopics []string) *Watch {
 	w := &Watch{apps: map[Application]*application{}, incidents: map[incidentKey]Incident{}}
-	for _, name := range criticalGroups {
+	w.SetCritical(criticalGroups, criticalTopics)
+	return w
+}
+
+// SetCritical replaces the names and prefixes of the critical applications.
+func (w *Watch) SetCritical(groups, topics []string) {
+	w.critical = nil
+	for _, name := range groups {
 		w.critical = append(w.critical, Application{Group, name})
 	}
-	for _, name := range criticalTopics {
+	for _, name := range topics {
 		w.critical = append(w.critical, Application{Topic, name})
 	}
 	w.summarize()
-	return w
 }
 
 // Summary returns the result as of the last sample.
