@@ -18,6 +18,7 @@ import (
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/schedule"
 	"migrator/internal/preflight"
+	"migrator/internal/preflight/survey"
 )
 
 func newPlanCommand() *cobra.Command {
@@ -68,6 +69,9 @@ does not.`,
 			}
 			reading := startActivity(cmd.ErrOrStderr(), "Reading the cluster")
 			s, err := dryrun.Look(cmd.Context(), m, want, b.kept(m), newLog(cmd, p.LogLevel))
+			if err == nil && s.Next.Name == string(cluster.Load) && b.revert == "" {
+				s.Snapshot.Monitoring = survey.Monitoring(cmd.Context(), m, s.Snapshot)
+			}
 			reading.stop()
 			if err != nil {
 				return err

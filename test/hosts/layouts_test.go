@@ -84,7 +84,7 @@ func TestInit_ControllersStartInPopularLayouts(t *testing.T) {
 func fetchAgents(t *testing.T, cache string) string {
 	t.Helper()
 	dir := filepath.Join(cache, "agents")
-	for _, artifact := range []string{"io.prometheus.jmx:jmx_prometheus_javaagent:0.20.0", "org.jolokia:jolokia-jvm:1.7.2"} {
+	for _, artifact := range []string{"io.prometheus.jmx:jmx_prometheus_javaagent:0.20.0", "io.prometheus.jmx:jmx_prometheus_httpserver:0.20.0", "org.jolokia:jolokia-jvm:1.7.2"} {
 		if _, err := os.Stat(filepath.Join(dir, strings.Split(artifact, ":")[1]+".jar")); err == nil {
 			continue
 		}

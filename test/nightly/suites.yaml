@@ -106,7 +106,7 @@ groups:
   - name: hosts
     tier: area
     suites: [hosts, layouts, access]
-    covers: [internal/remote, "!internal/remote/pod.go", internal/remote/noderead, internal/remote/ssh*, internal/engine/execute/command*, internal/engine/execute/node.go, internal/engine/*/reboot*, internal/preflight/draft, internal/preflight/survey]
+    covers: [internal/remote, "!internal/remote/pod.go", internal/remote/noderead, internal/remote/ssh*, internal/engine/execute/command*, internal/engine/execute/node.go, internal/engine/*/reboot*, internal/preflight/draft, internal/preflight/survey, internal/kafka/monitoring, internal/*/*/monitoring.go]
 
   - name: containers
     tier: area
@@ -165,7 +165,7 @@ suites:
       - TestInit_DiscoversHostConfig
 
   - name: layouts
-    prepare: sh test/hosts/install.sh
+    prepare: sh test/hosts/install.sh && make promtool
     package: test/hosts
     tests:
       - TestInit_ControllersStartInPopularLayouts
@@ -173,6 +173,7 @@ suites:
       - TestSystemd_DependenciesAreNamedBeforeTheStop
       - TestSudo_TheDocumentedRulesSuffice
       - TestStartupHazards_KeepTheBrokerRunning
+      - TestKafkaAlerts_FireInEveryPhase
 
   - name: containers
     prepare: sh test/hosts/install.sh
@@ -201,6 +202,7 @@ suites:
     package: test/hosts
     tests:
       - TestKubernetes_VariablesChartWithEvictions
+      - TestKafkaAlerts_PodsInheritTheSidecar
 
   - name: packages
     prepare: sh test/hosts/install.sh

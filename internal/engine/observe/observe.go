@@ -39,6 +39,8 @@ type Deps struct {
 	Canary func() (canary.Stats, bool)
 	// Preflight says what would make the migration stall, fail or lose data.
 	Preflight func(context.Context, config.Migration, facts.Snapshot) (facts.Preflight, error)
+	// Monitoring probes the metrics endpoints of the nodes.
+	Monitoring func(context.Context, config.Migration, facts.Snapshot) []facts.NodeMetrics
 
 	Log *slog.Logger     // nil discards
 	Now func() time.Time // nil is time.Now
@@ -56,6 +58,7 @@ type Want struct {
 	WayBack    bool    // what a way back needs of ZooKeeper, at most a minute old
 	Preflight  bool    // the findings of preflight, at most some minutes old
 	Logins     bool    // whether the controllers can log in, at most some minutes old
+	Monitoring bool    // the nodes' metrics endpoints, at most some minutes old
 	MinISR     bool    // effective min.insync.replicas, at most a minute old
 	CatchUp    bool    // how far out-of-sync replicas are behind, at most some seconds old
 	Sessions   bool    // who else is connected to ZooKeeper
@@ -114,6 +117,7 @@ type Observer struct {
 	own        kept[facts.Own]
 	catchUp    *kept[facts.CatchUp]        // nil while no replica is behind; belongs to the round whose turn it is
 	logins     *loginChecks                // nil unless wanted; belongs to the round whose turn it is
+	monitoring *monitoringChecks           // likewise
 	checker    startcheck.LoginChecker     // outlives logins, so that it remembers the rejected keytabs
 	oldClients atomic.Pointer[clientWatch] // nil unless wanted
 	logs       map[int32]*nodeLog          // one for each node of the inventory
@@ -222,6 +226,7 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 	o.mayGoBack(ctx, &s, want)
 	o.preflight(ctx, &s, want)
 	o.checkLogins(ctx, &s, want)
+	o.checkMonitoring(ctx, &s, want)
 	return s
 }
 

@@ -149,6 +149,7 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		w.Headless = slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes}, step.Kind)
 	}
 	w.Logins = e.beforeLoad() && e.Course.Adoption == nil
+	w.Monitoring = w.Logins
 	w.Topics = w.Topics || w.Logins
 	if e.awaitsScan() { // the gate needs a scan from after the previous action
 		w.Topics, w.TopicsSoon = true, w.TopicsSoon || e.Snapshot.ZKTopics.Begun().Before(e.rec.state.Run.LastEffect)

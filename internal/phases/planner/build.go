@@ -62,6 +62,9 @@ func Build(in Inputs) (Built, error) {
 	if in.Plan.Name == string(cluster.Finalize) && len(b.Steps) > 0 {
 		b.Steps[0].Warnings = append(b.Steps[0].Warnings, b.permanentChanges()...)
 	}
+	if in.Plan.Name == string(cluster.Load) && len(b.Steps) > 0 {
+		b.Steps[0].Warnings = append(b.Steps[0].Warnings, b.monitoringWarnings()...)
+	}
 	b.Freeze()
 	b.keepFiles()
 	p, err := b.Sealed()

@@ -1,7 +1,9 @@
 package draft
 
 import (
+	"cmp"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -30,9 +32,24 @@ func (n Node) asControllerContainer(colocated bool) Node {
 
 const secretMark = "(FILL IN: contains a secret)"
 
+// jvmOptionPattern matches a system property or an agent in a variable or a command.
+var jvmOptionPattern = regexp.MustCompile(`-(D|javaagent:)[^\s"']+`)
+
+// monitoringNotes lists what createCommand cannot derive for the monitoring ports.
+func (c Container) monitoringNotes(ports portMap) []string {
+	if c.Name == "" || len(ports.moved) == 0 {
+		return nil
+	}
+	out := []string{"copy any agent and its configuration from the broker's mounts to the controller's"}
+	if !slices.Contains(c.Options, "host") {
+		out = append(out, "if your collector is outside the container's network, publish these ports with -p")
+	}
+	return out
+}
+
 // createCommand returns the shell command that creates a controller's container.
 func (n Node) createCommand(id int32, host string, ports portMap) string {
-	c := n.Container
+	c, host := n.Container, cmp.Or(host, "CONTROLLER_HOST")
 	argv := slices.Concat([]string{c.Program, "create", "--name", c.Name}, c.Options)
 	if len(c.Runs) > 0 {
 		argv = append(argv, "--entrypoint", c.Runs[0])
@@ -42,7 +59,7 @@ func (n Node) createCommand(id int32, host string, ports portMap) string {
 		argv = append(argv, c.Runs[1:]...)
 	}
 	for i, word := range argv {
-		argv[i] = ports.move(word)
+		argv[i] = jvmOptionPattern.ReplaceAllStringFunc(ports.move(word), WithOwnHost)
 		if name, _, _ := strings.Cut(word, "="); HasSecret(word) {
 			argv[i] = name + "=" + secretMark
 		}

@@ -353,6 +353,11 @@ func controllers(line func(string, ...any), c Cluster, proposed []placement) {
 	launches, ports := c.launches(proposed), c.monitoringPorts(proposed)
 	controller := launches[0].asProcess()
 	for i, s := range proposed {
+		if controller.Unit.Name == "" { // a unit has these notes itself
+			for _, note := range slices.Concat(ports[i].notes(), controller.Container.monitoringNotes(ports[i])) {
+				line("      # %s %s", Check, note)
+			}
+		}
 		if controller.Container.Name != "" {
 			line("      # %s create its container first, like a broker's:", Check)
 			line("      #   %s", sanitize.Truncate(controller.createCommand(c.controllerID(i), s.host, ports[i]), maxCommandBytes))

@@ -110,7 +110,7 @@ func (c Cluster) controllerHeap(p Process) string {
 
 // onOwnHost cannot adapt an option with a secret, because systemd expands nothing in an EnvironmentFile.
 func (l *launch) onOwnHost(option string) string {
-	own := withOwnHost(option)
+	own := WithOwnHost(option)
 	if own != option && HasSecret(option) {
 		l.notes = append(l.notes, "an agent in the EnvironmentFile listens on the broker's address. Correct it on each host")
 		return option

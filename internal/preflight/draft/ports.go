@@ -102,7 +102,7 @@ func (m portMap) notes() []string {
 		moved = append(moved, fmt.Sprintf("%d (the broker's %d)", m.moved[port], port))
 	}
 	if len(moved) > 0 {
-		out = append(out, "add these ports to your monitoring and firewall rules: "+strings.Join(moved, ", "))
+		out = append(out, "add these ports to your firewall rules, and to your monitoring as the plan load will describe: "+strings.Join(moved, ", "))
 	}
 	for _, port := range m.unexplained {
 		out = append(out, fmt.Sprintf("the broker also listens on port %d. If an agent's configuration file sets it, give the controller its own file", port))
@@ -110,8 +110,8 @@ func (m portMap) notes() []string {
 	return out
 }
 
-// withOwnHost replaces the address of the broker's host in an option.
-func withOwnHost(option string) string {
+// WithOwnHost replaces the address of the broker's host in an option with {host}.
+func WithOwnHost(option string) string {
 	at := ownHostPattern.FindStringSubmatchIndex(option)
 	if at == nil {
 		return option

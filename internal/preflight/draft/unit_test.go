@@ -97,3 +97,11 @@ func TestCreateCommand_MovesPortsAndOmitsSecrets(t *testing.T) {
 		t.Errorf("%s\nwant %s", got, want)
 	}
 }
+
+func TestCreateCommand_OffersMetricsOnTheControllersAddress(t *testing.T) {
+	n := Node{Container: Container{Options: []string{"-e", "KAFKA_OPTS=-Djava.rmi.server.hostname=b1 -javaagent:/e.jar=b1:7071:/e.yml"}}}
+	const want = "hostname=c1 -javaagent:/e.jar=c1:7171:/e.yml"
+	if got := n.createCommand(1, "c1", portMap{moved: map[int]int{7071: 7171}}); !strings.Contains(got, want) {
+		t.Errorf("%s\nwant %s", got, want)
+	}
+}

@@ -51,6 +51,7 @@ func table() []row {
 		trailingBlanks, windowsLines, othersDisagree,
 		// around the cluster
 		brokenWays, untriedWays, foreignClients, foreignZnodes, offsetsInZooKeeper, earlierOffsetsInZooKeeper, oldEnsemble, evenEnsemble, severalEnsembles, sickMembers, changedSemantics, losesEffect,
+		unmonitoredControllers, movingMetrics,
 		// in security
 		authorizersThatCannot, foreignAuthorizers, authorizersDisagree, aclsElsewhere, noSuperUsers, oddSuperUsers, encoderSecretsDisagree, tokenKeysDisagree,
 		principalBuilders, policies, scramControllers, outsideLogins, otherZooKeeperLogin, keylessControllers, missingControllerFiles, noLogin, noSuperUserOfControllers,

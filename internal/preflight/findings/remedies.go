@@ -3,6 +3,7 @@ package findings
 import (
 	"strings"
 
+	"migrator/internal/kafka/monitoring"
 	"migrator/internal/phases/gates"
 )
 
@@ -239,5 +240,7 @@ func remedies() map[string]string {
 		"MIG462": "Follow the remedy that preflight gives for each path, before the node is restarted for any reason. The node can keep running meanwhile.",
 		"MIG463": removeDependency + " If a service should stop and start with the node, run systemctl add-wants NODE_UNIT SERVICE instead.",
 		"MIG464": removeDependency + " After= can stay.",
+		"MIG480": monitoring.Remedy,
+		"MIG481": "Update your alerts and scrape targets as preflight describes. The metrics move during the plan load.",
 	}
 }

@@ -147,7 +147,8 @@ func (n Namespace) Describe(ctx context.Context, c *draft.Cluster, ownLogin bool
 	}
 	_, port := draft.FreeListener(*c)
 	var err error
-	set.Manifest, err = remote.NewPod(first.access, nil).Kube().ControllerManifest(ctx, kube.Controllers{Name: set.Name, Replicas: replicas, Port: port, StartScript: first.node.Starter, Stores: n.stores})
+	set.Manifest, err = remote.NewPod(first.access, nil).Kube().ControllerManifest(ctx, kube.Controllers{Name: set.Name, Replicas: replicas, Port: port, StartScript: first.node.Starter, Stores: n.stores,
+		Agents: podAgents(first.node.Process.Options)})
 	pods.Controllers, c.Pods = set, pods
 	return err
 }

@@ -27,6 +27,7 @@ func Read(ctx context.Context, m config.Migration, snap facts.Snapshot, progress
 	}
 	nodes(ctx, m, &s, seen, nil, time.Now())
 	s.Logins = logins(ctx, m, snap) // the service has a gate for this instead
+	s.Snapshot.Monitoring = Monitoring(ctx, m, snap)
 	return s, ctx.Err()
 }
 

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"migrator/internal/config"
 	"migrator/internal/remote"
 )
 
@@ -25,6 +26,15 @@ done 2>/dev/null; true`
 // visible. inside precedes the command if the process is in a container.
 func KafkaPID(ctx context.Context, node remote.Node, inside []string, file string) (string, error) {
 	return firstPID(ctx, node, slices.Concat(inside, []string{"sh", "-c", findKafka, "sh", file}))
+}
+
+// NodePID is KafkaPID for a node. If the node has a container, the ID is valid inside it.
+func NodePID(ctx context.Context, host remote.Node, n config.Node) (string, error) {
+	inside, file := n.ContainerPrefix(), n.StartedWith()
+	if inside != nil || n.Access.IsPod() || n.Access.Container() != "" {
+		file = "" // a container has one Kafka, and may have another path for the file
+	}
+	return KafkaPID(ctx, host, inside, file)
 }
 
 // findLockHolder prints the ID of each process that has locked .lock in one of its arguments.

@@ -147,11 +147,8 @@ func runAsController(ctx context.Context, n config.Node, input string, rejected 
 	if err != nil {
 		return "", err
 	}
-	inside, file := n.ContainerPrefix(), n.StartedWith()
-	if inside != nil || n.Access.IsPod() || n.Access.Container() != "" {
-		file = "" // a container has one Kafka, and may have another path for the file
-	}
-	pid, err := noderead.KafkaPID(ctx, host, inside, file)
+	inside := n.ContainerPrefix()
+	pid, err := noderead.NodePID(ctx, host, n)
 	if err != nil {
 		return "", err
 	}

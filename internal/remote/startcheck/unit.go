@@ -198,7 +198,7 @@ func (t *unitTrial) interpret(answer string) (ended bool) {
 		case fields[0] == "no ports" && len(t.bindings) > 0:
 			t.untried("the ports in use on its host are unknown")
 		case fields[0] == "listens" && len(fields) == 2:
-			if l, ok := parseListener(fields[1]); ok {
+			if l, ok := ParseListener(fields[1]); ok {
 				t.listeners = append(t.listeners, l)
 			}
 		case fields[0] == "path" && len(fields) == 5:

@@ -8,11 +8,14 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"migrator/internal/kafka/facts"
 )
 
 // binding is a port that the JVM opens before Kafka starts.
 type binding struct {
 	host, port, setting string
+	kind                string // of facts.MetricsEndpoint; empty if collectors do not connect to it first
 }
 
 var (
@@ -32,13 +35,17 @@ func bindings(options []string, jmxPort string) []binding {
 		values[name] = value
 		connects := strings.Contains(name, "jdwp") && !strings.Contains(option, "server=y")
 		if m := agentAddress.FindStringSubmatch(option); m != nil && !connects {
-			out = append(out, binding{m[1], m[2], name})
+			b := binding{host: m[1], port: m[2], setting: name}
+			if strings.HasPrefix(name, "-javaagent:") {
+				b.kind = facts.JMXExporter
+			}
+			out = append(out, b)
 		} else if strings.HasPrefix(name, "-javaagent:") && strings.Contains(name, "jolokia") {
 			agent := map[string]string{"host": "127.0.0.1"}
 			for _, m := range jolokiaOption.FindAllStringSubmatch(option, -1) {
 				agent[m[1]] = m[2]
 			}
-			out = append(out, binding{agent["host"], agent["port"], name})
+			out = append(out, binding{agent["host"], agent["port"], name, facts.Jolokia})
 		}
 	}
 	host := values[jmx+"host"]
@@ -47,13 +54,24 @@ func bindings(options []string, jmxPort string) []binding {
 		if port == jmxPort {
 			setting = "JMX_PORT"
 		}
-		out = append(out, binding{host, port, setting}, binding{host, values[jmx+"rmi.port"], jmx + "rmi.port"})
+		out = append(out, binding{host, port, setting, facts.RemoteJMX}, binding{host, values[jmx+"rmi.port"], jmx + "rmi.port", ""})
 	}
 	return out
 }
 
-// parseListener reads a local address of /proc/net/tcp or tcp6 on a little-endian host.
-func parseListener(text string) (netip.AddrPort, bool) {
+// MetricsEndpoints lists the ports on which JVM options offer metrics.
+func MetricsEndpoints(options []string) []facts.MetricsEndpoint {
+	var out []facts.MetricsEndpoint
+	for _, b := range bindings(options, "") {
+		if port, err := strconv.ParseUint(b.port, 10, 16); err == nil && port > 0 && b.kind != "" {
+			out = append(out, facts.MetricsEndpoint{Kind: b.kind, Port: int(port)})
+		}
+	}
+	return out
+}
+
+// ParseListener reads a local address of /proc/net/tcp or tcp6 on a little-endian host.
+func ParseListener(text string) (netip.AddrPort, bool) {
 	host, portText, _ := strings.Cut(text, ":")
 	raw, errHost := hex.DecodeString(host)
 	port, errPort := strconv.ParseUint(portText, 16, 16)

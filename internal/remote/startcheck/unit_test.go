@@ -74,7 +74,7 @@ func TestSandbox_DecidesByTheInnermostSetting(t *testing.T) {
 }
 
 func TestBindings_ConflictOnlyOnTheSameAddress(t *testing.T) {
-	listener, _ := parseListener("0100007F:1B9F") // 127.0.0.1:7071
+	listener, _ := ParseListener("0100007F:1B9F") // 127.0.0.1:7071
 	for option, want := range map[string][2]int{  // faults and unknowns
 		"-javaagent:/exporter.jar=7071:/a.yml":           {1, 0},
 		"-javaagent:/exporter.jar=7072:/a.yml":           {},

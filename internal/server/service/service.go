@@ -143,7 +143,7 @@ func (s *Service) open(m config.Migration, member *fleet.Member, predecessor *or
 	if r.executor, err = execute.New(m, s.store.Blobs(), execute.Deps{Client: r.canary, ZNodes: r.driver.session, Backup: backup}); err != nil {
 		return nil, fmt.Errorf("migration %s: %w", m.Name, err)
 	}
-	r.observer, err = observe.New(m, observe.Deps{Canary: r.canary.Stats, Preflight: new(preflight.Watch).Look, Log: o.Log})
+	r.observer, err = observe.New(m, observe.Deps{Canary: r.canary.Stats, Preflight: new(preflight.Watch).Look, Monitoring: survey.ProbeMetrics, Log: o.Log})
 	if err != nil {
 		r.executor.Close()
 		return nil, fmt.Errorf("migration %s: %w", m.Name, err)
