@@ -117,18 +117,24 @@ func startBilling(t *testing.T, c *lab.Cluster) *kgo.Client {
 
 // commitWithVersion commits one offset. A broker stores that of version 0 in ZooKeeper.
 func (op *operator) commitWithVersion(group string, version int16) {
+	client := op.committer(version)
+	op.until("the commit of "+group, time.Minute, func() bool { return commitOffsets(op.t.Context(), client, group, 1, "idle") == nil })
+}
+
+// committer returns a client that sends this version of OffsetCommit.
+func (op *operator) committer(version int16) *kgo.Client {
 	versions := kversion.Stable()
 	versions.SetMaxKeyVersion(kmsg.OffsetCommit.Int16(), version)
 	client, err := kgo.NewClient(kgo.SeedBrokers(op.c.Bootstrap()...), kgo.MaxVersions(versions))
 	if err != nil {
 		op.t.Fatal(err)
 	}
-	defer client.Close()
-	op.until("the commit of "+group, time.Minute, func() bool { return commitOffsets(op.t.Context(), client, group, 1, "idle") == nil })
+	op.t.Cleanup(client.Close)
+	return client
 }
 
 // commitOffsets commits offset 0 for the first partitions of each topic.
-func commitOffsets(ctx context.Context, client *kgo.Client, group string, partitions int32, topics ...string) error {
+func commitOffsets(ctx context.Context, client kmsg.Requestor, group string, partitions int32, topics ...string) error {
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Group = group
 	for _, name := range topics {

@@ -9,9 +9,7 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
-	"golang.org/x/sync/errgroup"
 
 	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
@@ -32,6 +30,10 @@ func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, lab.Options{Brokers: 6, BrokersPerRack: 2, Heap: "2g"})
 	op := newOperatorOf(t, c, "payments", c.MigrationsYAML(lab.YAMLOptions{Name: "payments", StepTimeout: "1h"})+"    roll: {batch: rack, first: rack}\n")
+	// This creates the offsets topic while all brokers are real.
+	if err := adminOf(t, c).FindGroupCoordinators(t.Context(), "group-0").Error(); err != nil {
+		t.Fatal(err)
+	}
 	starts := op.starts(c.BrokerIDs())
 	batch := op.drive(5*time.Minute, func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.Roll }).Step.Batch
 	conn := connectZooKeeper(t, c)
@@ -75,7 +77,7 @@ func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		op.measureLoad(c, batch[0], 10*topics)
+		op.measureLoad(c, batch, 10*topics)
 	}
 	op.kill()
 	op.measureListOffsets(live, lists.Without(c.BrokerIDs(), batch)[0])
@@ -84,9 +86,13 @@ func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
 // measureListOffsets gives the cost of the part of a sample that the stand-ins do not answer.
 func (op *operator) measureListOffsets(live *kafkaread.Brokers, broker int32) {
 	const count, rounds = 500, 400
-	t, client := op.t, op.plainClient()
+	t, brokers := op.t, op.committer(7).SeedBrokers()
 	create := kmsg.CreateTopicsRequest{TimeoutMillis: 120_000, Topics: []kmsg.CreateTopicsRequestTopic{assignedTopic("hosted", slices.Repeat([][]int32{{broker}}, count)...)}}
-	if _, err := create.RequestWith(t.Context(), client); err != nil {
+	md, err := live.Metadata(t.Context())
+	if err == nil {
+		_, err = create.RequestWith(t.Context(), brokers[md.Controller-1])
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
 	var partitions []*facts.Partition
@@ -107,47 +113,31 @@ func (op *operator) measureListOffsets(live *kafkaread.Brokers, broker int32) {
 	t.Logf("figure: ListOffsets costs the broker %.1f µs for each partition", (brokerTicks(t, op.c)[broker-1]-before)*10_000/count/rounds)
 }
 
-func (op *operator) plainClient() *kgo.Client {
-	client, err := kgo.NewClient(kgo.SeedBrokers(op.c.Bootstrap()...), kgo.RequestTimeoutOverhead(5*time.Second))
-	if err != nil {
-		op.t.Fatal(err)
-	}
-	op.t.Cleanup(client.Close)
-	return client
-}
-
-// commitGroups gives each group the 40 partitions of four topics.
-func (op *operator) commitGroups(count int) {
-	client := op.plainClient()
-	var commits errgroup.Group
-	commits.SetLimit(50)
+// commitGroups gives each group the 40 partitions of four topics. It tries the running brokers in
+// turn, because a client would also wait for the stand-ins.
+func (op *operator) commitGroups(count int, running []int32) {
+	brokers := op.committer(7).SeedBrokers()
 	for g := range count {
-		commits.Go(func() (err error) {
-			topic := func(i int) string { return fmt.Sprint("topic-", 4*g+i) }
-			for range 60 { // a coordinator may not know the topics yet
-				if err = commitOffsets(op.t.Context(), client, fmt.Sprint("group-", g), 10, topic(0), topic(1), topic(2), topic(3)); err == nil {
-					break
-				}
-				time.Sleep(time.Second)
-			}
-			return err
+		topic := func(i int) string { return fmt.Sprint("topic-", 4*g+i) }
+		op.until(fmt.Sprint("the commit of group ", g), 20*time.Second, func() bool {
+			return slices.ContainsFunc(running, func(id int32) bool {
+				return commitOffsets(op.t.Context(), brokers[id-1], fmt.Sprint("group-", g), 10, topic(0), topic(1), topic(2), topic(3)) == nil
+			})
 		})
 	}
-	if err := commits.Wait(); err != nil {
-		op.t.Fatal(err)
-	}
+	op.t.Logf("%d groups have committed", count)
 }
 
 // measureLoad compares the servers with and without the service.
-func (op *operator) measureLoad(c *lab.Cluster, standIn int32, partitions int) {
+func (op *operator) measureLoad(c *lab.Cluster, standIns []int32, partitions int) {
 	waits := func(s status.Status) bool {
 		op.pause(time.Second)
 		return s.Step != nil && s.Blocked == nil && slices.ContainsFunc(s.Nodes, func(n status.Node) bool {
-			return n.ID == standIn && n.Replicas != nil && n.Replicas.InSync >= partitions
+			return n.ID == standIns[0] && n.Replicas != nil && n.Replicas.InSync >= partitions
 		})
 	}
 	op.drive(10*time.Minute, waits)
-	op.commitGroups(partitions / 40)
+	op.commitGroups(partitions/40, lists.Without(c.BrokerIDs(), standIns))
 	measureServers(op.t, c, 20*time.Second)                  // the brokers compile and collect after the new topics
 	requests, cpu := measureServers(op.t, c, 63*time.Second) // seven polls at the larger size
 	if s := op.status(); !waits(s) || s.Applications.Unknown != "" {

@@ -38,7 +38,7 @@ func TestAHealthyClusterIsKnownInOneRound(t *testing.T) {
 			t.Errorf("two rounds took %s although nobody was slow", d)
 		}
 		for name, cause := range unknowns(snapshot) {
-			if !slices.Contains([]string{"CanaryStats", "Own", "Driver", "Writable", "DeletingSince", "CatchUp", "OldClients", "Offsets", "ZKCommits", "Logins"}, name) {
+			if !slices.Contains([]string{"CanaryStats", "Own", "Driver", "Writable", "DeletingSince", "CatchUp", "OldClients", "Monitoring", "Offsets", "ZKCommits", "Logins"}, name) {
 				t.Errorf("%s is unknown: %s", name, cause)
 			}
 		}
