@@ -30,10 +30,10 @@ func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, lab.Options{Brokers: 6, BrokersPerRack: 2, Heap: "2g"})
 	op := newOperatorOf(t, c, "payments", c.MigrationsYAML(lab.YAMLOptions{Name: "payments", StepTimeout: "1h"})+"    roll: {batch: rack, first: rack}\n")
-	// This creates the offsets topic while all brokers are real.
-	if err := adminOf(t, c).FindGroupCoordinators(t.Context(), "group-0").Error(); err != nil {
-		t.Fatal(err)
-	}
+	admin := adminOf(t, c)
+	op.until("the offsets topic is created while all brokers are real", time.Minute, func() bool {
+		return admin.FindGroupCoordinators(t.Context(), "group-0").Error() == nil
+	})
 	starts := op.starts(c.BrokerIDs())
 	batch := op.drive(5*time.Minute, func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.Roll }).Step.Batch
 	conn := connectZooKeeper(t, c)
