@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/shellquote"
 	"migrator/internal/engine/status"
 )
@@ -20,7 +21,7 @@ func writeErrands(b *strings.Builder, s status.Status) {
 			fmt.Fprintf(b, "    command: %s\n", shellquote.Join(e.Argv))
 		}
 		if e.File != "" {
-			fmt.Fprintf(b, "    file: download it with `migrator node file %s --node %d` (SHA-256 %s) and install it as %s; put the copy into %s\n", s.Name, e.Node, e.SHA256, e.Path, e.Folder)
+			fmt.Fprintf(b, "    file: download it with %s (SHA-256 %s) and install it as %s; put the copy into %s\n", cmdline.For(s.Name, "migrator node file --node %v", e.Node).Code(), e.SHA256, e.Path, e.Folder)
 		}
 		if e.Seen != "" {
 			fmt.Fprintf(b, "    observed: %s\n", e.Seen)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/preflight"
 )
 
@@ -76,7 +77,7 @@ func describeRemedy(r preflight.Registered) string {
 	case r.Severity == "warn":
 		text += indent + fmt.Sprintf("If this is intended, add to migrations.yaml: waivers: [{code: %s, reason: \"...\"}]", r.Code)
 	case r.Kind != nil && *r.Kind == "availability":
-		text += indent + fmt.Sprintf("To override it: migrator gate override --gate %s --reason \"...\"", gate)
+		text += indent + "To override it: " + cmdline.New(`migrator gate override --gate %v --reason "..."`, gate).String()
 	}
 	return text
 }

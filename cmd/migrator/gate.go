@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/schedule"
@@ -60,5 +61,5 @@ func printOverrides(w io.Writer, s status.Status) error {
 	for _, o := range s.Overrides {
 		rows = append(rows, []string{o.Gate, o.Scope(), sanitize.Line(o.By), schedule.Clock(o.At), sanitize.Line(o.Reason)})
 	}
-	return errors.Join(printText(w, "\n"), printTable(w, rows), printText(w, "To end an override, run `migrator migration withdraw "+s.Name+" --gate GATE`.\n"))
+	return errors.Join(printText(w, "\n"), printTable(w, rows), printText(w, "To end an override, run "+cmdline.For(s.Name, "migrator migration withdraw --gate GATE").Code()+".\n"))
 }

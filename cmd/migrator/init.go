@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/preflight/draft"
@@ -253,7 +254,7 @@ func writeDraft(stdout io.Writer, out string, c draft.Cluster) error {
 	if _, err := io.WriteString(stdout, storesAdvice(filepath.Dir(out), c.Pods)); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(stdout, "Next, run: migrator preflight %s --config %s\n", c.Name, out)
+	_, err = fmt.Fprintf(stdout, "Next, run: %s\n", cmdline.For(c.Name, "migrator preflight --config %v", out))
 	return err
 }
 

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"io/fs"
 	"path/filepath"
 	"regexp"
@@ -15,10 +16,18 @@ import (
 // A mention ends at its closing quote, or where the rest of the message is appended.
 var mention = regexp.MustCompile("`migrator ([a-z][^`|>]*)")
 
+var variableSubcommand = regexp.MustCompile(`^migrator (node|quorum|fleet) %v`)
+
 // Messages for rare faults are seldom seen, so a renamed command or flag would go unnoticed.
 func TestCommandsInMessagesExist(t *testing.T) {
 	files, mentions := token.NewFileSet(), 0
+	patterns := map[ast.Node]bool{}
 	check := func(n ast.Node) bool {
+		if call, ok := n.(*ast.CallExpr); ok && strings.HasPrefix(types.ExprString(call.Fun), "cmdline.") {
+			for _, argument := range call.Args {
+				patterns[argument] = true
+			}
+		}
 		literal, ok := n.(*ast.BasicLit)
 		if !ok || literal.Kind != token.STRING {
 			return true
@@ -26,6 +35,9 @@ func TestCommandsInMessagesExist(t *testing.T) {
 		text, err := strconv.Unquote(literal.Value)
 		if err != nil {
 			t.Fatal(err)
+		}
+		if patterns[n] && !variableSubcommand.MatchString(text) {
+			text = "`" + text
 		}
 		for _, found := range mention.FindAllStringSubmatch(text, -1) {
 			mentions++

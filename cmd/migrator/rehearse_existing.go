@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/rehearse"
 )
 
@@ -41,7 +42,7 @@ func (e *existing) again(out string) string {
 	if e.churn {
 		words = append(words, "--churn")
 	}
-	return strings.Join(words, " ")
+	return cmdline.Join(words)
 }
 
 // printReport tells people what the files in --out hold at length.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/server/service"
 	"migrator/internal/server/serving"
@@ -131,5 +132,5 @@ func serverArgument(url string) string {
 	if url == usualServer {
 		return ""
 	}
-	return " --server " + url
+	return " " + cmdline.New("--server %v", url).String()
 }

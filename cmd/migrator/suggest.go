@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/preflight"
 )
 
@@ -28,10 +29,10 @@ func commandPath(c *cobra.Command) string {
 func unknownCommand(parent *cobra.Command, word string) error {
 	root := parent.Root()
 	if isConfig(word) {
-		return usagef("%q is not a command: `migrator validate %s` validates the file, and `migrator preflight %s` checks its cluster", word, word, word)
+		return usagef("%q is not a command: %s validates the file, and %s checks its cluster", word, cmdline.New("migrator validate -- %v", word).Code(), cmdline.New("migrator preflight -- %v", word).Code())
 	}
 	if slices.ContainsFunc(preflight.Registry(), func(r preflight.Registered) bool { return strings.EqualFold(r.Code, word) }) {
-		return usagef("%q is not a command: `migrator findings %s` explains that code", word, word)
+		return usagef("%q is not a command: %s explains that code", word, cmdline.New("migrator findings %v", word).Code())
 	}
 	text := fmt.Sprintf("unknown command %q", word)
 	suggestions := suggestCommands(parent, word)

@@ -160,11 +160,11 @@ func afterFailure(s record.State, step plan.Step, in Situation, now time.Time) (
 	for _, a := range failedActions(s, step) {
 		st := s.Run.Actions[a.ID]
 		if what = append(what, a.ID+": "+st.Detail); headline == "" {
-			headline, why, todo = failedTo(a, in.Inventory), st.Detail, whereToLook(a, st, in.Inventory)
+			headline, why, todo = failedTo(a, in.Inventory), st.Detail, whereToLook(a, st, in)
 		}
 	}
 	b := record.Blocked{Step: step.ID, What: strings.Join(what, "; "), Ends: ends}
-	if b.ToDo = thenRetry(b, todo); !b.Automatic() {
+	if b.ToDo = thenRetry(in, b, todo); !b.Automatic() {
 		b.ToDo += "; the step continues with the first unfinished action"
 	}
 	return Decision{Verb: Block, Step: step, Blocked: blocking(b, headline, why)}, true

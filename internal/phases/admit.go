@@ -5,16 +5,18 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
 
-const (
-	whyPaused   = "paused; run `migrator resume` to continue"
-	whyStopping = "the service is stopping and starts nothing new"
-)
+const whyStopping = "the service is stopping and starts nothing new"
+
+func whyPaused(in Situation) string {
+	return "paused; run " + cmdline.For(in.Migration, "migrator resume").Code() + " to continue"
+}
 
 // admit returns why a step must not begin, or must not begin its next disruptive action; it is
 // empty if nothing is in the way. The opening of a step and every try of such an action are
@@ -49,7 +51,7 @@ func Interruption(s record.State, in Situation) string {
 	case s.HeldForRevert():
 		return "a revert needs a second approval"
 	case s.Paused && (s.Run == nil || !s.Run.Plan.CleansUp()): // a cleanup only removes what its plan had prepared
-		return whyPaused
+		return whyPaused(in)
 	}
 	return ""
 }

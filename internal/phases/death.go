@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -99,7 +100,7 @@ func fell(s record.State, step plan.Step, in Situation, now time.Time) (Decision
 		exited = append(exited, a.ID)
 	}
 	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, Exited: exited, Ends: ending(s, record.EndsWithGates), What: what + harm(in, dead),
-		ToDo: whereToRead(in, dead[0]) + " and fix the cause, then run `migrator retry`. Retry starts the stopped nodes; running nodes are not restarted"},
+		ToDo: whereToRead(in, dead[0]) + " and fix the cause, then run " + cmdline.For(in.Migration, "migrator retry").Code() + ". Retry starts the stopped nodes; running nodes are not restarted"},
 		humanize.Capitalize(called(in.Inventory, *dead[0].Node))+" exited after it was started.", lastWords(in, dead[:1]))}, true
 }
 

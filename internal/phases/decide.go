@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
@@ -63,6 +64,7 @@ type Decision struct {
 
 // Situation is all that Decide looks at beside the state.
 type Situation struct {
+	Migration string // its name, for the commands in advice
 	Snapshot  facts.Snapshot
 	Judgement gates.Judgement
 	Ahead     restartorder.Ahead
@@ -125,11 +127,11 @@ func nextDecision(s record.State, in Situation, now time.Time) Decision {
 	inSection := s.Section().SpansSteps() // another broker is no reason to stay without a controller
 	if len(in.Located.Unlisted) > 0 && !inSection {
 		b := record.Blocked{What: in.Located.Emergency, Ends: ending(s, record.EndsWithPhase)}
-		b.ToDo = thenRetry(b, "list the node in migrations.yaml and reload the service, or stop and unregister it")
+		b.ToDo = thenRetry(in, b, "list the node in migrations.yaml and reload the service, or stop and unregister it")
 		return Decision{Verb: Block, Why: b.What, Blocked: blocking(b, fault(gates.Inventory), b.What)}
 	}
 	if in.Located.Emergency != "" && len(in.Located.Unlisted) == 0 {
-		return Decision{Verb: Block, Why: in.Located.Emergency, Blocked: blocking(record.Blocked{What: in.Located.Emergency, ToDo: "no action runs automatically; check the named nodes, then run `migrator retry`"},
+		return Decision{Verb: Block, Why: in.Located.Emergency, Blocked: blocking(record.Blocked{What: in.Located.Emergency, ToDo: "no action runs automatically; check the named nodes, then run " + cmdline.For(in.Migration, "migrator retry").Code()},
 			"The cluster is in a state that migrator cannot handle.", in.Located.Emergency)}
 	}
 	block, unplanned := unplannedBroker(s, in)
@@ -160,7 +162,7 @@ func nextDecision(s record.State, in Situation, now time.Time) Decision {
 func proceed(s record.State, step plan.Step, in Situation, now time.Time) Decision {
 	next := workOf(s, step).next
 	if len(next) == 0 {
-		return Decision{Verb: Wait, Step: step, Why: asking(s, step)}
+		return Decision{Verb: Wait, Step: step, Why: asking(s, step) + "; see " + cmdline.For(in.Migration, "migrator status").Code() + " for instructions"}
 	}
 	if why := admit(s, step, in, now); why != "" {
 		return Decision{Verb: Wait, Step: step, Why: why, Awaits: []string{WatchSet, gates.StepKey(step.ID, "before")}}
@@ -195,7 +197,7 @@ func rest(s record.State, in Situation) Decision {
 		return Decision{Verb: Wait, Why: notPassing(in, EnterKey(offered.Name)), Awaits: []string{EnterKey(offered.Name)}}
 	}
 	if s.Paused {
-		return Decision{Verb: Wait, Why: whyPaused}
+		return Decision{Verb: Wait, Why: whyPaused(in)}
 	}
 	if in.Offer == nil {
 		return Decision{Verb: Wait, Why: in.OfferWhy}
@@ -254,7 +256,7 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 			id := stop.ID
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
 				What: fmt.Sprintf("a clean shutdown of %s could not be confirmed (%s)", id, s.Run.Actions[id].Detail),
-				ToDo: "the node has caught up. Check in its server log why the shutdown was not clean (a container may need a longer stop timeout). Then run `migrator retry`, which also tolerates unclean shutdowns of the other nodes of this plan"},
+				ToDo: "the node has caught up. Check in its server log why the shutdown was not clean (a container may need a longer stop timeout). Then run " + cmdline.For(in.Migration, "migrator retry").Code() + ", which also tolerates unclean shutdowns of the other nodes of this plan"},
 				humanize.Capitalize(called(in.Inventory, *stop.Node))+" did not shut down cleanly. It is running again.",
 				"migrator found no sign that the shutdown completed, so the process may have crashed or been killed (the stop reported: "+s.Run.Actions[id].Detail+")")}
 		}

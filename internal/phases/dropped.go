@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -26,7 +27,7 @@ func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 		stop, _ := findStopAction(step, *start.Node)
 		if stop.Manual {
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: fmt.Sprintf("broker %d discarded all its dynamic configs: %.300q", *start.Node, lines.Dropped),
-				ToDo: "stop the broker now: 30 s after startup, it deletes records according to the retention in its properties file. " + dynamicConfigRemedy(in, *start.Node, lines.Dropped) + ", start the broker, then run `migrator retry`"},
+				ToDo: "stop the broker now: 30 s after startup, it deletes records according to the retention in its properties file. " + dynamicConfigRemedy(in, *start.Node, lines.Dropped) + ", start the broker, then run " + cmdline.For(in.Migration, "migrator retry").Code()},
 				fmt.Sprintf("Stop broker %d now: it is about to delete records.", *start.Node), droppedConfigs)}, true
 		}
 		stops, line = append(stops, stop), lines.Dropped
@@ -53,14 +54,14 @@ func GuardedStarts(s record.State, inv cluster.Inventory) []plan.Action {
 // KRaft controller, or in ZooKeeper if no KRaft controller is active.
 func dynamicConfigRemedy(in Situation, id int32, line string) string {
 	how := "with kafka-configs.sh --bootstrap-server HOST:PORT --entity-type brokers --entity-default, through another broker"
-	through := "--zookeeper HOST:PORT"
+	tool := cmdline.New("kafka-configs.sh --zookeeper HOST:PORT")
 	if h, _ := in.Snapshot.Holder.Get(); h.KRaft() {
-		through = "--bootstrap-controller HOST:PORT"
+		tool = cmdline.New("kafka-configs.sh --bootstrap-controller HOST:PORT")
 	}
 	if strings.Contains(line, "Per-broker") {
-		how = fmt.Sprintf("with kafka-configs.sh %s --entity-type brokers --entity-name %d", through, id)
+		how = "with " + tool.With("--entity-type brokers --entity-name %v", id).String()
 	} else if len(in.Inventory.Brokers) == 1 {
-		how = "with kafka-configs.sh " + through + " --entity-type brokers --entity-default"
+		how = "with " + tool.With("--entity-type brokers --entity-default").String()
 	}
 	return "The broker's server log names the config that Kafka rejected: correct or delete it " + how
 }
@@ -88,7 +89,7 @@ func halted(s record.State, step plan.Step, in Situation) (Decision, bool) {
 		}
 		return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
 			What: fmt.Sprintf("broker %d discarded all its dynamic configs at startup%s, and was stopped before it could delete records according to the retention in its properties file", *start.Node, quotedLine),
-			ToDo: dynamicConfigRemedy(in, *start.Node, lines.Dropped) + "; then run `migrator retry` to start this broker"},
+			ToDo: dynamicConfigRemedy(in, *start.Node, lines.Dropped) + "; then run " + cmdline.For(in.Migration, "migrator retry").Code() + " to start this broker"},
 			fmt.Sprintf("Broker %d was stopped before it could delete records.", *start.Node), droppedConfigs+". migrator stopped it; do not start it manually")}, true
 	}
 	return Decision{}, false

@@ -3,6 +3,7 @@ package phases
 import (
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
@@ -59,7 +60,7 @@ func MustFinish(s record.State) bool {
 }
 
 // WhyNotReplan explains why an accepted edit cannot end the running plan now. It is empty if it can.
-func WhyNotReplan(s record.State, busy bool) string {
+func WhyNotReplan(s record.State, in Situation, busy bool) string {
 	step, open := s.OpenStep()
 	suspendedStep := s.Suspended != nil && s.Suspended.Run != nil && len(s.Suspended.Run.Actions) > 0
 	switch {
@@ -68,7 +69,7 @@ func WhyNotReplan(s record.State, busy bool) string {
 	case busy || open && !step.Harmless() && !AwaitsAdmission(s):
 		return "a step is in progress: repeat the command when it has ended"
 	case suspendedStep:
-		return "run `migrator migration abandon`, and repeat the command when the suspended step has ended"
+		return "run " + cmdline.For(in.Migration, "migrator migration abandon").Code() + ", and repeat the command when the suspended step has ended"
 	}
 	return ""
 }

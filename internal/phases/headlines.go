@@ -3,6 +3,7 @@ package phases
 import (
 	"fmt"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
@@ -87,18 +88,18 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 }
 
 // whereToLook returns the first part of the advice for a failed action.
-func whereToLook(a plan.Action, st record.ActionState, inv cluster.Inventory) string {
+func whereToLook(a plan.Action, st record.ActionState, in Situation) string {
 	switch {
 	case st.Disconnected && a.Node != nil:
-		return "restore the connection to the host of " + called(inv, *a.Node)
+		return "restore the connection to the host of " + called(in.Inventory, *a.Node)
 	case st.Spared: // nothing reached the node, so its log has no answer
 		return "fix the cause"
 	case a.Kind == plan.Stop && a.Node != nil:
-		return "check the server log of " + called(inv, *a.Node) + " for what delays its shutdown, and fix the cause"
+		return "check the server log of " + called(in.Inventory, *a.Node) + " for what delays its shutdown, and fix the cause"
 	case a.Kind == plan.RunDrill:
 		return "check the controllers' server logs and fix the cause"
 	case a.Kind == plan.CheckProducerIDs:
-		return "if the named broker is reachable, Kafka has lost its request for IDs: restart it with `migrator node restart --node ID`"
+		return "if the named broker is reachable, Kafka has lost its request for IDs: restart it with " + cmdline.For(in.Migration, "migrator node restart --node ID").Code()
 	case isRequest(a):
 		return "check that the cluster has an active controller, and that migrator can reach it and has the permission for this request"
 	default:

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -19,14 +20,14 @@ func ManagesMembers(s record.State) bool {
 }
 
 // WhyNotSuspend explains why no broker can be added, replaced or removed now. It is empty if one can.
-func WhyNotSuspend(s record.State, id int32, busy bool) string {
+func WhyNotSuspend(s record.State, in Situation, id int32, busy bool) string {
 	switch {
 	case s.Adopt:
 		return "approve the plan that adopts the cluster first"
 	case !ManagesMembers(s):
 		return "this is needed only in the phases load, hybrid and dual-write: change the broker as in any Kafka cluster, update migrations.yaml, and reload the service"
 	case s.Scheduled != nil || s.Agreed != nil:
-		return "an approval is waiting: run `migrator migration withdraw` first"
+		return "an approval is waiting: run " + cmdline.For(in.Migration, "migrator migration withdraw").Code() + " first"
 	case s.Run == nil:
 		return ""
 	case s.Run.Plan.Revert || s.Run.Plan.AdHoc || s.Run.Plan.Phase == cluster.Finalize:
@@ -34,7 +35,7 @@ func WhyNotSuspend(s record.State, id int32, busy bool) string {
 	case !busy && s.Blocked != nil && slices.Equal(s.StoppedByUs(), []int32{id}):
 		return ""
 	case busy || s.Section() != plan.NoSection || len(s.Starts()) > 0 && s.Blocked == nil:
-		return "a step is in progress: run `migrator pause`, and repeat the command when the step has ended, or is blocked with no other node stopped"
+		return "a step is in progress: run " + cmdline.For(in.Migration, "migrator pause").Code() + ", and repeat the command when the step has ended, or is blocked with no other node stopped"
 	}
 	return ""
 }
@@ -50,7 +51,7 @@ func WhyNotRestart(s record.State, in Situation, busy bool) string {
 	case in.Course.Adoption != nil:
 		return "approve the plan that adopts the cluster first"
 	case s.Scheduled != nil || s.Agreed != nil:
-		return "an approval is waiting: run `migrator migration withdraw` first"
+		return "an approval is waiting: run " + cmdline.For(in.Migration, "migrator migration withdraw").Code() + " first"
 	case uninterruptible, s.Reverting() && len(s.Down) > 0:
 		return "the plan " + s.Run.Plan.Called() + " must end first"
 	case busy, s.Section() != plan.NoSection, step.Kind == plan.Provision, starting(s, in):
@@ -121,10 +122,10 @@ func NeedsNewAttempt(s record.State, stray config.Node) bool {
 	return s.Wrote[stray.ID] && !planner.CanJoin(stray) && !s.Finalizing()
 }
 
-func strayBlock(id int32) Decision {
+func strayBlock(in Situation, id int32) Decision {
 	why := fmt.Sprintf("broker %d is in an earlier mode than the migration requires, and no plan includes it", id)
 	return Decision{Verb: Block, Why: why, Blocked: blocking(record.Blocked{What: why, Ends: record.EndsWithMembers,
-		ToDo: fmt.Sprintf("run `migrator node add --node %d`, and approve its plan; for a pod, a manual node or a node with `deliver`, follow `migrator status` instead", id)}, fmt.Sprintf("Broker %d has not been added to the migration.", id), why)}
+		ToDo: fmt.Sprintf("run %s, and approve its plan; for a pod, a manual node or a node with `deliver`, follow %s instead", cmdline.For(in.Migration, "migrator node add --node %v", id).Code(), cmdline.For(in.Migration, "migrator status").Code())}, fmt.Sprintf("Broker %d has not been added to the migration.", id), why)}
 }
 
 // Returned reports that an excluded broker counts again. Around a revert or finalize, its process

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
@@ -79,7 +80,7 @@ func move(s record.State, in Situation) (Decision, bool) {
 	default:
 		what := fmt.Sprintf("the journal records phase %s, but the cluster is in %s (%s)", s.Phase, l.Phase, l.Why)
 		return Decision{Verb: Drift, Why: what, Blocked: blocking(record.Blocked{What: what, Ends: ending(s, record.EndsWithPhase),
-			ToDo: "nodes were changed outside this migration: run `migrator retry` to adopt the cluster in its current state, or undo those changes"}, outside, what)}, true
+			ToDo: "nodes were changed outside this migration: run " + cmdline.For(in.Migration, "migrator retry").Code() + " to adopt the cluster in its current state, or undo those changes"}, outside, what)}, true
 	}
 }
 

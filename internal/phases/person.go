@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/textfile"
 	"migrator/internal/configgen"
@@ -69,7 +70,7 @@ func asking(s record.State, step plan.Step) string {
 	if len(ids) == 0 {
 		return ""
 	}
-	return "waiting for the manual action " + strings.Join(ids, ", ") + "; see `migrator status` for instructions"
+	return "waiting for the manual action " + strings.Join(ids, ", ")
 }
 
 // asks judges what a person was asked for: seen done, or done wrongly. ok is
@@ -82,7 +83,7 @@ func asks(s record.State, step plan.Step, in Situation, asked []plan.Action) (De
 			return Decision{Verb: Witness, Step: step, Actions: []plan.Action{a}, Why: w.saw}, true
 		case w.wrong && s.Blocked == nil:
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: w.saw, Ends: ending(s, record.EndsWithActions),
-				ToDo: "install the planned file on the node and in its `access.files` directory, restart the node, then run `migrator retry`"},
+				ToDo: "install the planned file on the node and in its `access.files` directory, restart the node, then run " + cmdline.For(in.Migration, "migrator retry").Code()},
 				humanize.Capitalize(called(in.Inventory, *a.Node))+" was not restarted with the planned file.", w.saw)}, true
 		}
 	}

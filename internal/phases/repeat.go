@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -132,7 +133,7 @@ func repeatOnNodes(s record.State, step plan.Step, in Situation, now time.Time) 
 		running, known := in.Snapshot.Running[*a.Node].Fresh(st.Ended).Get()
 		file, read := in.Snapshot.Files[*a.Node].Fresh(st.Ended).Get()
 		if read && file.SHA256 != s.Expected()[*a.Node] && !(file.Exists && file.SHA256 == step.Writes(*a.Node)) {
-			return editedMeanwhile(s, step, called(in.Inventory, *a.Node)), true
+			return editedMeanwhile(s, step, in, called(in.Inventory, *a.Node)), true
 		}
 		ready := known && read && !in.Draining && !now.Before(backoffEnd(st))
 		emptied, _ := gates.Emptied(in.Snapshot, *a.Node)
@@ -146,8 +147,8 @@ func repeatOnNodes(s record.State, step plan.Step, in Situation, now time.Time) 
 }
 
 // editedMeanwhile leaves a blocked step to the operator: a node must not be started with an unknown file.
-func editedMeanwhile(s record.State, step plan.Step, node string) Decision {
+func editedMeanwhile(s record.State, step plan.Step, in Situation, node string) Decision {
 	why := "the properties file of " + node + " was changed while the step was blocked"
 	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: s.Blocked.What + "; " + why,
-		ToDo: "restore the planned file, then run `migrator retry`"}, s.Blocked.Headline, why)}
+		ToDo: "restore the planned file, then run " + cmdline.For(in.Migration, "migrator retry").Code()}, s.Blocked.Headline, why)}
 }

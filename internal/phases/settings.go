@@ -13,7 +13,7 @@ import (
 // is the one the migration is bound to, empty before the first observation.
 func GateSettings(m config.Migration, clusterID string, snap facts.Snapshot, k *planner.Memo) gates.Settings {
 	g, inv := m.Gates, m.Inventory()
-	return gates.Settings{Inventory: inv, ClusterID: clusterID, KafkaVersion: m.Kafka.Version, Quiet: m.ZooKeeper.Retire.Quiet,
+	return gates.Settings{Migration: m.Name, Inventory: inv, ClusterID: clusterID, KafkaVersion: m.Kafka.Version, Quiet: m.ZooKeeper.Retire.Quiet,
 		Kafka4: m.Installs(cluster.Series4), WatchClients: m.WatchClients, Pods: m.Pods(), NoNodePlan: withoutNodePlan(m),
 		GoodPolls: g.GoodPolls, PollInterval: g.PollInterval, MaxFactAge: g.MaxFactAge, StepTimeout: g.StepTimeout, SyncTimeout: g.SyncTimeout,
 		MaxUnavailable: m.Drill.MaxUnavailable, CanaryOff: m.Canary.Off, CanaryTopic: m.Canary.Topic, NoRehearsal: m.RequireRehearsal == 0, RehearsedWithin: m.RequireRehearsal, MetadataVersion: agreedLevel(inv.Brokers, m.Kafka.Version, snap, k)}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
@@ -78,7 +79,7 @@ func plannedModes(s record.State) map[int32][]cluster.Mode {
 // unplannedBroker blocks the migration if a broker needs a restart that no plan includes.
 func unplannedBroker(s record.State, in Situation) (Decision, bool) {
 	if strays := Strays(s, in.Snapshot, in.Inventory); len(strays) > 0 {
-		return strayBlock(strays[0]), true
+		return strayBlock(in, strays[0]), true
 	}
 	stranded := Stranded(s, in.Snapshot, in.Inventory)
 	if len(stranded) == 0 {
@@ -86,6 +87,6 @@ func unplannedBroker(s record.State, in Situation) (Decision, bool) {
 	}
 	target := RevertTarget(s)
 	why := fmt.Sprintf("broker %d is in a later mode than phase %s allows, and no plan restarts it", stranded[0], target)
-	b := record.Blocked{What: why, Ends: record.EndsWithMembers, ToDo: fmt.Sprintf("run `migrator revert --to %s` again, and approve its new plan", target)}
+	b := record.Blocked{What: why, Ends: record.EndsWithMembers, ToDo: fmt.Sprintf("run %s again, and approve its new plan", cmdline.For(in.Migration, "migrator revert --to %v", target).Code())}
 	return Decision{Verb: Block, Why: why, Blocked: blocking(b, fmt.Sprintf("Broker %d is missing from the revert.", stranded[0]), why)}, true
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -16,13 +17,13 @@ func timedOut(s record.State, in Situation, step plan.Step) record.Blocked {
 	held := notPassingWhole(in, set)
 	b := record.Blocked{Step: step.ID, What: fmt.Sprintf("%s%s: %s", record.TimeoutPrefix, in.StepTimeout, held),
 		Ends: ending(s, record.EndsWithGates)}
-	b.ToDo = thenRetry(b, "fix the cause")
+	b.ToDo = thenRetry(in, b, "fix the cause")
 	v, _ := in.Judgement.Holding(set)
 	if b.Awaited = v.Reason(); v.Result != gates.Fail {
 		return blocking(b, "The step is stalled because the cluster state cannot be observed.", cmp.Or(b.Awaited.String(), held))
 	}
 	if v.ToDo != "" {
-		retry := " Then run `migrator retry` to continue the step"
+		retry := " Then run " + cmdline.For(in.Migration, "migrator retry").Code() + " to continue the step"
 		if b.Automatic() {
 			retry = ""
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -76,16 +77,16 @@ func causeIsGone(s record.State, in Situation) bool {
 }
 
 // UnreadableLogs is the block of a step that cannot start without the server logs of its batch.
-func UnreadableLogs(s record.State, step plan.Step, why string) record.Blocked {
+func UnreadableLogs(s record.State, in Situation, step plan.Step, why string) record.Blocked {
 	b := record.Blocked{Step: step.ID, What: why, Ends: ending(s, record.EndsWithLogs)}
-	b.ToDo = thenRetry(b, "make the server logs readable")
+	b.ToDo = thenRetry(in, b, "make the server logs readable")
 	return blocking(b, "The server logs of the next nodes cannot be read.", why)
 }
 
 // thenRetry completes a remedy with the command that the block needs after it, if any.
-func thenRetry(b record.Blocked, remedy string) string {
+func thenRetry(in Situation, b record.Blocked, remedy string) string {
 	if b.Automatic() {
 		return remedy
 	}
-	return remedy + ", then run `migrator retry`"
+	return remedy + ", then run " + cmdline.For(in.Migration, "migrator retry").Code()
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -87,7 +88,7 @@ func underWay(now status.Status) bool {
 // where it stands: hours later its evidence would lack that part.
 func foreign(name string, at cluster.Phase) error {
 	e := &BlockedError{What: fmt.Sprintf("the migration of %s has already started (phase %s), but the journal in the data directory has no record of it, so this would not be a complete rehearsal", name, at),
-		ToDo: fmt.Sprintf("specify the data directory of the rehearsal that started it (--data), or first revert the cluster with `migrator serve` and `migrator revert %s --to initial`, or rebuild it", name)}
+		ToDo: fmt.Sprintf("specify the data directory of the rehearsal that started it (--data), or first revert the cluster with `migrator serve` and %s, or rebuild it", cmdline.For(name, "migrator revert --to initial").Code())}
 	if at == cluster.Finalize {
 		e.ToDo = "specify the data directory of the rehearsal that started it (--data), or rebuild the cluster, because this phase cannot be reverted"
 	}

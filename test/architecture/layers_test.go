@@ -9,7 +9,7 @@ import (
 
 // pure are the packages whose answers depend on their arguments alone, so that
 // a decision can be replayed and tested without a cluster.
-var pure = []string{"base/calendar", "base/humanize", "base/lists", "base/sanitize", "base/shellquote", "base/slashpath", "base/textfile", "kafka/cluster", "kafka/configdef", "kafka/facts", "kafka/jaas", "kafka/kraftlog", "kafka/monitoring", "kafka/release", "kafka/traffic", "kafka/zksync",
+var pure = []string{"base/calendar", "base/cmdline", "base/humanize", "base/lists", "base/sanitize", "base/shellquote", "base/slashpath", "base/textfile", "kafka/cluster", "kafka/configdef", "kafka/facts", "kafka/jaas", "kafka/kraftlog", "kafka/monitoring", "kafka/release", "kafka/traffic", "kafka/zksync",
 	"configgen", "config/yamlhint", "phases", "phases/catalog", "phases/diffgroup", "phases/gates", "phases/handover", "phases/plan", "phases/planner", "phases/record", "phases/restartorder",
 	"phases/runbook", "phases/schedule", "phases/upgrade", "revert", "quorum", "quorum/recovery", "history/series", "history/timeline", "engine/status", "engine/status/waves", "preflight/draft", "preflight/findings"}
 
@@ -111,6 +111,7 @@ func owners() []owner {
 		{"github.com/youmark/pkcs8", []string{"internal/remote/connect", "internal/rehearse/lab"}, "key stores are read where connections are made"},
 		{"software.sslmate.com/src/go-pkcs12", []string{"internal/remote/connect", "internal/rehearse/lab"}, "key stores are read where connections are made"},
 		{"github.com/wneessen/go-mail", []string{"internal/server/notify"}, wire},
+		{"mvdan.cc/sh", []string{"test/pastetest"}, "only tests parse shell syntax"},
 		{"github.com/yuin/goldmark", []string{"test/docgen"}, "only tests read the manual"},
 		{"github.com/google/go-cmp", []string{"test/docgen"}, "it compares in tests, and the program needs no manual"},
 		{"golang.org/x/sync", []string{"internal"}, "goroutines in groups, no client"},

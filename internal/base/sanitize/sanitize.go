@@ -32,7 +32,7 @@ func Brief(text string, limit int) string {
 	head := text[:limit]
 	for _, boundary := range []string{". ", "; ", ": ", " "} {
 		if i := strings.LastIndex(head, boundary); i >= limit/4 {
-			return Truncate(head[:i], limit) + " ..."
+			return Truncate(strings.TrimSuffix(head[:outsideCode(text, i)], " "), limit) + " ..."
 		}
 	}
 	return Truncate(text, limit)
@@ -44,7 +44,7 @@ func Brief(text string, limit int) string {
 func Truncate(text string, limit int) string {
 	end := ""
 	if len(text) > limit {
-		text, end = text[:runeBoundary(text, limit)], "..."
+		text, end = text[:outsideCode(text, runeBoundary(text, limit))], "..."
 	}
 	if !strings.ContainsFunc(text, func(r rune) bool { return !isPrintable(r) }) {
 		return text + end
@@ -68,6 +68,15 @@ func Truncate(text string, limit int) string {
 }
 
 func isPrintable(r rune) bool { return r != utf8.RuneError && unicode.IsPrint(r) }
+
+// outsideCode moves a cut that falls between two backticks to before the first. The start of a
+// command can be another valid command, such as one that deletes the parent of a path.
+func outsideCode(text string, cut int) int {
+	if strings.Count(text[:cut], "`")%2 == 1 && strings.Contains(text[cut:], "`") {
+		return strings.LastIndex(text[:cut], "`")
+	}
+	return cut
+}
 
 // runeBoundary returns the end of the last complete rune in text[:limit].
 func runeBoundary(text string, limit int) int {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
 // Join quotes an argument list for a person who types it into bash.
@@ -21,8 +22,8 @@ func Join(argv []string) string {
 func Word(a string) string {
 	control := strings.ContainsFunc(a, func(r rune) bool { return !unicode.IsPrint(r) })
 	switch {
-	case control:
-		return "$'" + escaped(a) + "'"
+	case control || !utf8.ValidString(a):
+		return Escape(a)
 	case a == "" || strings.ContainsFunc(a, special):
 		return singleQuote(a)
 	default:
@@ -34,19 +35,21 @@ func special(r rune) bool {
 	return !(unicode.IsLetter(r) || unicode.IsDigit(r) || strings.ContainsRune("-_./:=,@%+", r))
 }
 
-func escaped(a string) string {
+// Escape quotes one argument with bash's $'...'. The result has no backtick and no run of spaces. It has
+// no inner quote either, so it is still one word in a shell that lacks this syntax.
+func Escape(a string) string {
 	var b strings.Builder
 	for i := range len(a) {
 		switch c := a[i]; {
-		case c == '\'' || c == '\\':
-			b.WriteString(`\` + string(rune(c)))
-		case c < ' ' || c > '~':
+		case c == '\\':
+			b.WriteString(`\\`)
+		case c < ' ' || c > '~', c == '\'', c == '`', c == ' ' && i > 0 && a[i-1] == ' ':
 			fmt.Fprintf(&b, `\x%02x`, c)
 		default:
 			b.WriteByte(c)
 		}
 	}
-	return b.String()
+	return "$'" + b.String() + "'"
 }
 
 // Strict quotes every argument for any POSIX shell. Use it for a line that is executed.

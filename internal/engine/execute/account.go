@@ -53,7 +53,7 @@ func unitAccount(ctx context.Context, n config.Node, node remote.Node, m config.
 	case props["LoadState"] != "loaded": // missing or masked; the start command reports that
 		return account{}, nil
 	case props["DynamicUser"] == "yes":
-		return account{}, fmt.Errorf("%s runs as a transient user (unit %s has DynamicUser=yes), which cannot own files before the unit starts: set User= to an existing user, then run `migrator retry`", label(n), m.Unit)
+		return account{}, fmt.Errorf("%s runs as a transient user (unit %s has DynamicUser=yes), which cannot own files before the unit starts: set User= to an existing user", label(n), m.Unit)
 	case props["User"] == "":
 		return account{uid: "0"}, nil
 	}
@@ -78,7 +78,7 @@ func lookupAccount(ctx context.Context, n config.Node, node remote.Node, source,
 		case ok:
 			q.set(strings.TrimSpace(text))
 		case !isNumeric(user):
-			return account{}, fmt.Errorf("%s runs as user %s according to %s, but that user does not exist on its host: create the user or correct the name, then run `migrator retry`", label(n), user, source)
+			return account{}, fmt.Errorf("%s runs as user %s according to %s, but that user does not exist on its host: create the user or correct the name", label(n), user, source)
 		}
 	}
 	if a.uid == "" { // a numeric ID needs no passwd entry
@@ -93,7 +93,7 @@ func lookupAccount(ctx context.Context, n config.Node, node remote.Node, source,
 	}
 	f := findPasswdEntry(text, group)
 	if !ok || len(f) < 3 {
-		return account{}, fmt.Errorf("%s runs with group %s according to %s, but that group does not exist on its host: create the group or correct the name, then run `migrator retry`", label(n), group, source)
+		return account{}, fmt.Errorf("%s runs with group %s according to %s, but that group does not exist on its host: create the group or correct the name", label(n), group, source)
 	}
 	return a.withGroup(f[2]), nil
 }
@@ -132,7 +132,7 @@ func containerAccount(ctx context.Context, n config.Node, node remote.Node, m co
 				a.gid = f[3]
 			}
 		case !isNumeric(user):
-			return account{}, fmt.Errorf("%s runs as user %s in the container %s, but that user was not found in the container: set the node's `user:` to the numeric ID in migrations.yaml, then run `migrator retry`", label(n), user, m.Unit)
+			return account{}, fmt.Errorf("%s runs as user %s in the container %s, but that user was not found in the container: set the node's `user:` to the numeric ID in migrations.yaml", label(n), user, m.Unit)
 		case group == "":
 			a.gid = "0"
 		}
@@ -141,7 +141,7 @@ func containerAccount(ctx context.Context, n config.Node, node remote.Node, m co
 		groups, _, err := asked(ctx, n, node, m, "cp", m.Unit+":/etc/group", "-")
 		f := findPasswdEntry(groups, group)
 		if err != nil || len(f) < 3 {
-			return account{}, fmt.Errorf("%s runs with group %s in the container %s, but that group was not found in the container: set the node's `user: \"UID:GID\"` in migrations.yaml, then run `migrator retry`", label(n), group, m.Unit)
+			return account{}, fmt.Errorf("%s runs with group %s in the container %s, but that group was not found in the container: set the node's `user: \"UID:GID\"` in migrations.yaml", label(n), group, m.Unit)
 		}
 		a.gid = f[2]
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/record"
@@ -35,7 +36,7 @@ func (e *Executor) revertZnodes(ctx context.Context, t Task) (Result, error) {
 		return Result{}, err
 	}
 	if w.controller.Present && w.controller.HeldByKRaft() && w.migration.Present && !w.migration.Null {
-		if err := t.CheckCompared(w.migration.Offset); err != nil {
+		if err := t.CheckCompared(e.m.Name, w.migration.Offset); err != nil {
 			return Result{}, err
 		}
 	}
@@ -93,12 +94,12 @@ func (e *Executor) revertZnodes(ctx context.Context, t Task) (Result, error) {
 // CheckCompared refuses to take /controller from a quorum that has written up to offset, unless
 // ZooKeeper was compared with the metadata log at exactly that offset. The transaction is
 // conditional on the version of /migration, so the offset cannot change after this check.
-func (t Task) CheckCompared(offset int64) error {
+func (t Task) CheckCompared(migration string, offset int64) error {
 	if offset <= 0 || t.Compared != nil && (*t.Compared == offset || *t.Compared == record.AnyOffset) {
 		return nil
 	}
 	return fmt.Errorf("no znode was deleted: /migration is at offset %d, and ZooKeeper was not compared with the KRaft metadata log at that offset, "+
-		"so committed metadata could be lost. Run `migrator revert --to initial` again; its plan compares them first", offset)
+		"so committed metadata could be lost. Run %s again; its plan compares them first", offset, cmdline.For(migration, "migrator revert --to initial").Code())
 }
 
 // noneRuns looks at every controller: nobody leads the cluster meanwhile, so a

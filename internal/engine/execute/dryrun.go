@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/remote"
 )
@@ -24,7 +25,7 @@ func (e *Executor) dryRun(ctx context.Context, t Task) (Result, error) {
 		err = checkDryRun(res, managedFiles(e.m))
 	}
 	if err != nil {
-		return Result{}, fmt.Errorf("the dry run (%s): %w. Run it yourself to see its output, and make the templates match `migrator migration export %s`", t.Action.Argv[0], err, e.m.Name)
+		return Result{}, fmt.Errorf("the dry run (%s): %w. Run it yourself to see its output, and make the templates match %s", t.Action.Argv[0], err, cmdline.For(e.m.Name, "migrator migration export").Code())
 	}
 	return Result{Detail: "it would not change any properties file"}, nil
 }

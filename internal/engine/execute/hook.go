@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config/secrets"
 	"migrator/internal/remote"
 )
@@ -21,7 +22,7 @@ func (e *Executor) hook(ctx context.Context, t Task) (Result, error) {
 	var running *remote.StillRunningError
 	switch {
 	case errors.As(err, &running):
-		return Result{}, fmt.Errorf("the hook %s did not finish within %s and was left running; `migrator retry` runs it again: %w", t.Action.ID, e.m.Gates.StepTimeout, err)
+		return Result{}, fmt.Errorf("the hook %s did not finish within %s and was left running; %s runs it again: %w", t.Action.ID, e.m.Gates.StepTimeout, cmdline.For(e.m.Name, "migrator retry").Code(), err)
 	case err != nil:
 		return Result{}, fmt.Errorf("the hook %s: %w", t.Action.ID, err)
 	case res.Exit != 0:

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
@@ -70,7 +71,7 @@ func (e *Executor) checkOwnership(ctx context.Context, t Task, n config.Node, no
 	if readable {
 		return nil
 	}
-	return fmt.Errorf("%s runs as user %s, but migrator connects as user %s, which cannot change file ownership. Nothing was written. Connect as root (`become: [sudo, -n]`) or as the node's user, then run `migrator retry`", label(n), h.uid, h.writerUID)
+	return fmt.Errorf("%s runs as user %s, but migrator connects as user %s, which cannot change file ownership. Nothing was written. Connect as root (`become: [sudo, -n]`) or as the node's user", label(n), h.uid, h.writerUID)
 }
 
 // sharesGroup reports whether a new file would belong to one of the groups of the node's user.
@@ -118,7 +119,7 @@ func (e *Executor) setOwnership(ctx context.Context, t Task, n config.Node, node
 func chownPath(ctx context.Context, n config.Node, node remote.Node, argv ...string) error {
 	err := persist(ctx, func() error { return command(ctx, node, n, "change the owner of the files of", argv) })
 	if err != nil {
-		return fmt.Errorf("%w; the node cannot run without them: run `%s` as root on its host, then run `migrator retry`", err, strings.Join(argv, " "))
+		return fmt.Errorf("%w; the node cannot run without them: run %s as root on its host", err, cmdline.Of(argv).Code())
 	}
 	return nil
 }

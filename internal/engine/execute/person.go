@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/engine/drill"
 	"migrator/internal/phases/plan"
@@ -78,7 +79,7 @@ func (e *Executor) untilGone(ctx context.Context, n config.Node) (gone time.Time
 		case err == nil && !up:
 			return gone, nil
 		case !gone.IsZero() && time.Since(gone) > goesWithin:
-			return gone, fmt.Errorf("%s is no longer the active controller and was not stopped, so nothing was measured; `migrator retry` repeats the drill with the current active controller", label(n))
+			return gone, fmt.Errorf("%s is no longer the active controller and was not stopped, so nothing was measured; %s repeats the drill with the current active controller", label(n), cmdline.For(e.m.Name, "migrator retry").Code())
 		}
 		if gone.IsZero() && time.Since(asked) >= leaderEvery {
 			asked = time.Now()

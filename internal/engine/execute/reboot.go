@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
@@ -42,7 +43,7 @@ func (e *Executor) enable(ctx context.Context, t Task) (Result, error) {
 	case strings.HasPrefix(state, "linked") && !wayBroke(err):
 		return Result{Detail: unchanged}, nil
 	default:
-		return Result{}, fmt.Errorf("%w; the node would not start at boot: run `%s` on its host, then run `migrator retry`", err, strings.Join(t.Action.Argv, " "))
+		return Result{}, fmt.Errorf("%w; the node would not start at boot: run %s on its host", err, cmdline.Of(t.Action.Argv).Code())
 	}
 }
 

@@ -49,7 +49,7 @@ func (e *Executor) eachLogger(ctx context.Context, brokers []int32, do func(cont
 		})
 	}
 	err = calls.Wait()
-	return describeProblems(nodesWith), cmp.Or(err, ctx.Err())
+	return describeProblems(e.m.Name, nodesWith), cmp.Or(err, ctx.Err())
 }
 
 // savedLevels are the levels to restore, by broker.

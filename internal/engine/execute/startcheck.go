@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/panics"
 	"migrator/internal/config"
@@ -70,7 +71,7 @@ func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
 		return Result{}, err
 	}
 	if len(nodesWith) > 0 {
-		return Result{}, fmt.Errorf("%s. No node was stopped", describeProblems(nodesWith))
+		return Result{}, fmt.Errorf("%s. No node was stopped", describeProblems(e.m.Name, nodesWith))
 	}
 	return Result{Detail: fmt.Sprintf("checked on %d nodes, on %d of them only in part", checked, partly)}, nil
 }
@@ -84,7 +85,7 @@ func (e *Executor) checkStart(ctx context.Context, r startcheck.Request) (facts.
 	return startcheck.Check(ctx, host, r)
 }
 
-func describeProblems(nodesWith map[string][]int32) string {
+func describeProblems(migration string, nodesWith map[string][]int32) string {
 	const shown = 5
 	var lines []string
 	for problem, ids := range nodesWith {
@@ -97,7 +98,7 @@ func describeProblems(nodesWith map[string][]int32) string {
 	}
 	slices.Sort(lines)
 	if len(lines) > shown {
-		lines = append(lines[:shown], fmt.Sprintf("and %d more, which `migrator preflight` lists", len(lines)-shown))
+		lines = append(lines[:shown], fmt.Sprintf("and %d more, which %s lists", len(lines)-shown, cmdline.For(migration, "migrator preflight").Code()))
 	}
 	return strings.Join(lines, "; ")
 }

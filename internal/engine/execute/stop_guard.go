@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
@@ -78,7 +79,7 @@ func requireLoadable(ctx context.Context, m config.Migration, node remote.Node, 
 	}
 	files := slices.Sorted(maps.Keys(hazards))
 	first := hazards[files[0]]
-	return fmt.Errorf("%w: %s would fail at its next start because of %s: %s. %s `migrator preflight` lists all such files", ErrNotBegun, label(n), files[0], first.Seen, first.Fix)
+	return fmt.Errorf("%w: %s would fail at its next start because of %s: %s. %s %s lists all such files", ErrNotBegun, label(n), files[0], first.Seen, first.Fix, cmdline.For(m.Name, "migrator preflight").Code())
 }
 
 func readStartupHazards(ctx context.Context, node remote.Node, n config.Node) (map[string]noderead.Hazard, error) {

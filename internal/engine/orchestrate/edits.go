@@ -22,7 +22,7 @@ func (c *commander) acceptEdits(r request) error {
 		return refuse("no-plan", 3, "rejected: %v", err)
 	}
 	if phases.Outdates(s, edits) {
-		if why := phases.WhyNotReplan(s, len(c.run.busy) > 0); why != "" {
+		if why := phases.WhyNotReplan(s, c.eval.Situation, len(c.run.busy) > 0); why != "" {
 			return refuse("not-now", 3, "rejected: %s", why)
 		}
 		first := &built.Plan.Steps[0]

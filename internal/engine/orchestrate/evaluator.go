@@ -44,7 +44,7 @@ type evaluator struct {
 func newEvaluator(shared *env, rec *recorder) *evaluator {
 	limits := shared.cfg.Gates
 	return &evaluator{env: shared, rec: rec, watch: traffic.New(limits.CriticalGroups, limits.CriticalTopics),
-		Situation: phases.Situation{Located: phases.Located{Why: "the cluster has not been polled yet"}, StepTimeout: limits.StepTimeout,
+		Situation: phases.Situation{Migration: shared.cfg.Name, Located: phases.Located{Why: "the cluster has not been polled yet"}, StepTimeout: limits.StepTimeout,
 			PollInterval: limits.PollInterval, MaxFactAge: limits.MaxFactAge, SoakOfLoad: shared.cfg.Soak(cluster.Load)},
 		progress: progress{at: shared.deps.Now()}} // service downtime does not count toward a timeout
 }

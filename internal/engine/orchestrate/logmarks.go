@@ -158,7 +158,7 @@ func (x *runner) markStep(ctx context.Context, step plan.Step) (cursors map[int3
 		x.markRetry = markRetry{step: step.ID, since: cmp.Or(x.markRetry.since, now), next: now.Add(max(minMarkRetry, marks.took)), why: why}
 		if now.Sub(x.markRetry.since) > x.cfg.Gates.StepTimeout && x.rec.state.Blocked == nil {
 			x.markRetry = markRetry{}
-			return nil, false, x.rec.append(record.KindBlocked, service, record.Body{Blocked: new(phases.UnreadableLogs(x.rec.state, step, why))})
+			return nil, false, x.rec.append(record.KindBlocked, service, record.Body{Blocked: new(phases.UnreadableLogs(x.rec.state, x.eval.Situation, step, why))})
 		}
 	}
 	if x.markRetry.why != "" {

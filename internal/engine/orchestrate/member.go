@@ -44,7 +44,7 @@ func (c *commander) memberPlan(r request) (planner.Built, error) {
 	if !slices.Contains([]string{plan.NodeAdd, plan.NodeReplace, plan.NodeRemove}, name) || r.Node == nil {
 		return planner.Built{}, refuse("usage", 2, "specify a node, and the kind add, replace, remove, restart or accept")
 	}
-	if why := phases.WhyNotSuspend(c.rec.state, *r.Node, len(c.run.busy) > 0); why != "" {
+	if why := phases.WhyNotSuspend(c.rec.state, c.eval.Situation, *r.Node, len(c.run.busy) > 0); why != "" {
 		return planner.Built{}, refuse("not-now", 3, "rejected: %s", why)
 	}
 	return planner.BuildMember(name, *r.Node, c.cfg, c.rec.state, c.eval.Snapshot, c.deps.Blobs.Get)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -119,15 +120,15 @@ func (x *runner) void() bool {
 	if !x.endPlan(record.KindPlanVoid, service, record.Body{Plan: &record.PlanRef{Of: run.Of, Phase: run.Phase, Digest: run.Digest, Why: why}}) {
 		return false
 	}
-	todo := "run `migrator retry`; the remaining steps are then offered as a new plan with a new digest"
+	todo := "run " + cmdline.For(x.cfg.Name, "migrator retry").Code() + "; the remaining steps are then offered as a new plan with a new digest"
 	if run.Revert {
-		todo = "run `migrator revert` again, and approve its new plan"
+		todo = "run " + cmdline.For(x.cfg.Name, "migrator revert").Code() + " again, and approve its new plan"
 	}
 	if run.Suspends() {
 		if x.rec.state.Blocked != nil {
 			return true // a retry must not lift the block of the resumed plan unseen
 		}
-		todo = "run `migrator retry`, and repeat the node command"
+		todo = "run " + cmdline.For(x.cfg.Name, "migrator retry").Code() + ", and repeat the node command"
 	}
 	return x.rec.append(record.KindBlocked, service, record.Body{Blocked: &record.Blocked{What: why,
 		ToDo: todo, Headline: "The approved plan no longer matches the configuration.", Why: why}})

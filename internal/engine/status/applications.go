@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/traffic"
@@ -67,7 +68,7 @@ func describeStoppedApplications(in *Input, _ []subject) Problem {
 	i := open[first]
 	gate := gates.GateOfIncident(i)
 	p := Problem{rank: urgent, Since: i.Since, Gates: []string{gate}, needsOperator: i.Critical,
-		Headline: humanize.Capitalize(i.String()) + ".", Cause: evidenceOf(i), Action: gates.ApplicationRemedy(gate)}
+		Headline: humanize.Capitalize(i.String()) + ".", Cause: evidenceOf(i), Action: gates.ApplicationRemedy(in.Name, gate)}
 	var others []string
 	for _, other := range slices.Delete(open, first, first+1) {
 		others = append(others, other.Application.String())
@@ -81,7 +82,7 @@ func describeStoppedApplications(in *Input, _ []subject) Problem {
 	case in.Decision.Verb == phases.Ask: // the offer states it, and keeps its command
 		p.rank = holding
 	case rolls && !i.Critical:
-		p.Action = "This warning does not hold the plan: `migrator pause` does. " + p.Action
+		p.Action = "This warning does not hold the plan: " + cmdline.For(in.Name, "migrator pause").Code() + " does. " + p.Action
 	}
 	return p
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/plan"
@@ -39,11 +40,11 @@ func (a *Approvals) By(name string) bool {
 func (a *Approvals) Pending() bool { return a != nil && len(a.Given) > 0 }
 
 // Command returns the CLI command that shows the plan and prompts for its next approval.
-func (a *Approvals) Command(migration string) string {
+func (a *Approvals) Command(migration string) cmdline.Command {
 	if a.Revert {
-		return fmt.Sprintf("migrator revert %s --to %s", migration, a.To)
+		return cmdline.For(migration, "migrator revert --to %v", a.To)
 	}
-	return "migrator advance " + migration
+	return cmdline.For(migration, "migrator advance")
 }
 
 // Half reports whether the plan with this digest is waiting for its second approval.
@@ -112,9 +113,9 @@ func (s *Status) describeApprovals(in Input) {
 			t.State = StoryYourTurn
 		}
 		t.Problem, t.Headline, t.Why = "", "The revert to "+plan.Goal(a.Plan, a.Phase)+" needs a second approval.", why
-		t.ToDo, t.Act = "Review the revert, then approve it, or cancel it with `migrator migration withdraw "+s.Name+"`.", act("revert", "Review the revert", command)
+		t.ToDo, t.Act = "Review the revert, then approve it, or cancel it with "+cmdline.For(s.Name, "migrator migration withdraw").Code()+".", act("revert", "Review the revert", command)
 		if approved := in.State.UnusedApproval(); approved.Digest != "" && approved.Digest != a.Digest {
-			t.ToDo = "Review the revert, then approve it. `migrator migration withdraw " + s.Name + "` cancels the approved plan " + approved.Plan + ", and a second run cancels the revert."
+			t.ToDo = "Review the revert, then approve it. " + cmdline.For(s.Name, "migrator migration withdraw").Code() + " cancels the approved plan " + approved.Plan + ", and a second run cancels the revert."
 		}
 	case t.Problem != "" && !t.DiscouragesApproval():
 	case t.Problem == "" && a.Pending() && s.RunStatus == NeedsApproval && t.State == StoryYourTurn:

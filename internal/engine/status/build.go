@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -62,6 +63,7 @@ type Blobs interface {
 
 // prepare derives what many parts of a status need.
 func (in *Input) prepare() {
+	in.State.Blocked = withLegacyNames(in.State.Blocked, in.Name)
 	in.Inventory, in.stopped = in.Config.Inventory(), in.State.Stopped()
 	in.held = in.Hold != nil || phases.Paused(in.State)
 	in.leader = in.Snapshot.Leader(in.Inventory.Controllers)
@@ -90,7 +92,7 @@ func Build(in Input) Status {
 	for _, v := range in.Judgement.Verdicts {
 		if matters(in, v) {
 			g := GateOf(v)
-			g.Later, g.ToDo = later(&in, v), withName(g.ToDo, in.Name)
+			g.Later = later(&in, v)
 			s.Gates = append(s.Gates, g)
 		}
 	}
@@ -120,7 +122,7 @@ func Build(in Input) Status {
 	s.Journey = upgradeOf(in)
 	s.ETASeconds = eta(in)
 	if b := in.State.Blocked; b != nil {
-		s.Blocked = &Reason{What: b.What, ToDo: withName(b.ToDo, in.Name), At: b.At, Gate: b.Gate, Step: b.Step, Automatic: b.Automatic() && !b.AwaitsLock()}
+		s.Blocked = &Reason{What: b.What, ToDo: b.ToDo, At: b.At, Gate: b.Gate, Step: b.Step, Automatic: b.Automatic() && !b.AwaitsLock()}
 	}
 	if in.Broken != "" {
 		s.Blocked = &Reason{What: "journal: " + in.Broken, ToDo: "no further action runs; free space in the data directory, then restart the service", At: in.Now, Journal: true}
@@ -196,7 +198,7 @@ const namedAtOnce = 3
 // afterAReboot is said in every phase: nobody may look again before a machine reboots.
 func afterAReboot(in Input) []string {
 	if more := len(in.StayOff) - namedAtOnce; more > 0 {
-		return append(slices.Clone(in.StayOff[:namedAtOnce]), fmt.Sprintf("%d more nodes do not start at boot (`migrator preflight %s` lists them)", more, in.Name))
+		return append(slices.Clone(in.StayOff[:namedAtOnce]), fmt.Sprintf("%d more nodes do not start at boot (%s lists them)", more, cmdline.For(in.Name, "migrator preflight").Code()))
 	}
 	return in.StayOff
 }

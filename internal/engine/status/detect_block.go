@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
 	"migrator/internal/phases/gates"
@@ -92,7 +93,7 @@ func recordedBlock(in *Input) Problem {
 	}
 	if step.Kind == plan.DrillStep && b.Step != "" && !b.TimedOut() {
 		p.Cause = "at " + formatClock(b.At) + ", " + p.Cause + currentLeader(in)
-		return p.running("Run %s and follow its advice. When all controllers are healthy, run `migrator retry` to repeat the drill.", quorumAct(in))
+		return p.running("Run %s and follow its advice. When all controllers are healthy, run "+cmdline.For(in.Name, "migrator retry").Code()+" to repeat the drill.", quorumAct(in))
 	}
 	if b.Step != "" && len(step.Batch) > 0 {
 		p.Nodes, p.Gates = failedInBatch(in, step), step.Done

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
@@ -77,5 +78,5 @@ func (p Problem) aboutEdits(in *Input) Problem {
 	if in.State.Finished {
 		action = "Check that the change is intended before the node restarts. %s prints the recorded content."
 	}
-	return p.running(action, act("file", "Download the recorded file", fmt.Sprintf("migrator node file %s --node %d", in.Name, ids[0])))
+	return p.running(action, act("file", "Download the recorded file", cmdline.For(in.Name, "migrator node file --node %v", ids[0])))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -188,9 +189,9 @@ func describeSafetyAlarms(in *Input, subjects []subject) Problem {
 	case flagPending:
 		return describeAwaitingFlag(in)
 	case impossibleState:
-		action := "Do not restart nodes. Check the named nodes, then run `migrator retry`."
+		action := "Do not restart nodes. Check the named nodes, then run " + cmdline.For(in.Name, "migrator retry").Code() + "."
 		if in.Snapshot.Ended() && len(in.Located.Unlisted) == 0 {
-			action = "Keep the controllers running. Move the remaining brokers to KRaft mode by hand, one at a time, then run `migrator retry`."
+			action = "Keep the controllers running. Move the remaining brokers to KRaft mode by hand, one at a time, then run " + cmdline.For(in.Name, "migrator retry").Code() + "."
 		}
 		return Problem{Headline: "The cluster is in a state that migrator cannot handle.", Cause: truncateReason(in.Located.Emergency), Action: action}
 	default:

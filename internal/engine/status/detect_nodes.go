@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/base/shellquote"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
@@ -180,14 +180,14 @@ func describeNodes(in *Input, ids []int32) Problem {
 	case emptied(in, n.ID) && in.State.Member() == nil:
 		return p.askingForReplacement(in, n.ID)
 	case len(ids) == 1 && stuck(in, n.Node) && in.State.Blocked.Gate == "":
-		return p.running("Fix the cause that the server log of "+names+" shows: %s. `migrator retry` then starts it.", logsAct(in, n.ID))
+		return p.running("Fix the cause that the server log of "+names+" shows: %s. "+cmdline.For(in.Name, "migrator retry").Code()+" then starts it.", logsAct(in, n.ID))
 	case n.Access.IsPod():
 		pod := n.Access.Pod
-		p.Action = "If the pod of " + n.Name() + " stays in Init, start it with `" + n.Access.Typed(n.Commands.Start, shellquote.Join) + "`."
-		p.Command = &Act{Verb: "copy", Label: "Show why " + n.Name() + " exited", CLI: shellquote.Join(pod.Kubectl("logs", pod.Name, "-c", pod.Container, "--previous"))}
+		p.Action = "If the pod of " + n.Name() + " stays in Init, start it with `" + n.Access.Typed(n.Commands.Start, cmdline.Join) + "`."
+		p.Command = &Act{Verb: "copy", Label: "Show why " + n.Name() + " exited", CLI: cmdline.Join(pod.Kubectl("logs", pod.Name, "-c", pod.Container, "--previous"))}
 		p.Action += " If its container keeps restarting, `" + p.Command.CLI + "` shows why."
 	case len(n.Commands.Start) > 0:
-		p.Command = &Act{Verb: "copy", Label: "Start " + n.Name(), CLI: sanitize.Cause(shellquote.Join(n.Commands.Start)), Host: n.Host}
+		p.Command = &Act{Verb: "copy", Label: "Start " + n.Name(), CLI: cmdline.Join(n.Commands.Start), Host: n.Host}
 		p.Action += humanize.Plural(len(ids), "", " For "+n.Name()+", run `"+p.Command.CLI+"` on "+n.Host+".")
 	}
 	return p

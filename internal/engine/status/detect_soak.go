@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -77,7 +78,7 @@ func soakCause(in *Input, reason gates.Reason) Problem {
 			running(findFault, logsAct(in, faulty))
 	case !judged || v.Result == gates.Pass:
 		return Problem{Cause: "a fault that has since ended (" + truncateReason(uncapitalize(reason.String())) + ")" + faults, Transient: true,
-			Action: "Nothing is urgent. Before you finalize, find the reason in the history and the server logs.", Command: act("journal", "History", "migrator migration history "+in.Name)}
+			Action: "Nothing is urgent. Before you finalize, find the reason in the history and the server logs.", Command: act("journal", "History", cmdline.For(in.Name, "migrator migration history"))}
 	case v.Result == gates.Unknown && !in.leader.Known():
 		return Problem{Cause: "no controller reports that it is the leader" + faults, Gates: []string{gates.QuorumFormed}}.running(followQuorumAdvice, quorumAct(in))
 	case v.Result == gates.Unknown:

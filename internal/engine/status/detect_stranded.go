@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
@@ -11,7 +12,7 @@ import (
 
 // askingForPlan names the command whose plan restarts the brokers that no plan includes.
 func (p Problem) askingForPlan(in *Input) Problem {
-	const orDeclareLost = " To continue without the broker, stop and disable it, and run `migrator node declare-lost --node ID --reason TEXT`."
+	orDeclareLost := " To continue without the broker, stop and disable it, and run " + cmdline.For(in.Name, "migrator node declare-lost --node ID --reason TEXT").Code() + "."
 	p.Gates = []string{gates.NoOtherDown, gates.Inventory, gates.BrokersZK} // their advice would contradict this one
 	if p.Nodes = phases.Strays(in.State, in.Snapshot, in.Inventory); len(p.Nodes) == 0 {
 		p.Nodes = phases.Stranded(in.State, in.Snapshot, in.Inventory)
@@ -40,9 +41,9 @@ func findOrphanedBrokers(in *Input) (out []subject, known bool) {
 	return out, true
 }
 
-func describeOrphanedBrokers(_ *Input, subjects []subject) Problem {
+func describeOrphanedBrokers(in *Input, subjects []subject) Problem {
 	p := Problem{Headline: fmt.Sprintf("Broker %d is running in KRaft mode without controllers.", subjects[0].id),
-		Cause: uncapitalize(gates.StrandedImpact), Action: gates.StrandedAction, Gates: []string{gates.NoKRaftBroker}}
+		Cause: uncapitalize(gates.StrandedImpact), Action: gates.StrandedAction(in.Name), Gates: []string{gates.NoKRaftBroker}}
 	for _, s := range subjects {
 		p.Nodes = append(p.Nodes, s.id)
 	}

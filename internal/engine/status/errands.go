@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/shellquote"
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/phases"
 	"migrator/internal/phases/plan"
@@ -104,7 +104,7 @@ func command(e Errand) *Act {
 	if len(e.Argv) == 0 {
 		return nil
 	}
-	return act("copy", "Copy the command", shellquote.Join(e.Argv))
+	return act("copy", "Copy the command", cmdline.Of(e.Argv))
 }
 
 func errandInWords(a plan.Action, n config.Node) string {

@@ -3,6 +3,7 @@ package status
 import (
 	"fmt"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
@@ -42,5 +43,5 @@ func (p Problem) restartingFrozenLeader(in *Input, id int32) Problem {
 }
 
 func overrideAct(migration, gate string) *Act {
-	return act("accept", "Override", "migrator gate override "+migration+" --gate "+gate+" --reason REASON")
+	return act("accept", "Override", cmdline.For(migration, "migrator gate override --gate %v --reason REASON", gate))
 }

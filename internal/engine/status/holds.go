@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/record"
@@ -70,7 +71,7 @@ func afterCancellation(name string, u record.Unscheduled) string {
 	case !u.Unhealthy:
 		return "Review the plan, then approve it again."
 	case u.Plan == string(cluster.Finalize):
-		return "Find the cause of the fault, and run `migrator migration compare " + name + "`. Then approve the plan again; the soak and the drills remain valid."
+		return "Find the cause of the fault, and run " + cmdline.For(name, "migrator migration compare").Code() + ". Then approve the plan again; the soak and the drills remain valid."
 	default:
 		return "Find the cause of the fault. Then review the plan, and approve it again."
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
@@ -15,15 +16,17 @@ import (
 )
 
 func nodeAct(in *Input, verb string, id int32) *Act {
-	return act("copy", "Review the plan", fmt.Sprintf("migrator node %s %s --node %d", verb, in.Name, id))
+	return act("copy", "Review the plan", cmdline.For(in.Name, "migrator node %v --node %v", verb, id))
 }
 
 // nodePlanAct offers a node command that the dashboard can run too. node is empty if it takes none.
 func nodePlanAct(in *Input, kind, label, node string) *Act {
-	a := act("node-"+kind, label, "migrator node "+kind+" "+in.Name)
-	if a.Node = node; node != "" {
-		a.CLI += " --node " + node
+	command := cmdline.For(in.Name, "migrator node %v", kind)
+	if node != "" {
+		command = command.With("--node %v", node)
 	}
+	a := act("node-"+kind, label, command)
+	a.Node = node
 	return a
 }
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/base/shellquote"
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -96,12 +96,11 @@ func (s Status) Position() string {
 }
 
 // PreflightCommand runs preflight with the service's own configuration.
-func (s Status) PreflightCommand() string { return preflightCommand(s.Name, s.ConfigPath) }
+func (s Status) PreflightCommand() string { return preflightCommand(s.Name, s.ConfigPath).String() }
 
-func preflightCommand(name, configPath string) string {
-	argv := []string{"migrator", "preflight", name}
-	if configPath != "" {
-		argv = append(argv, "--config", configPath)
+func preflightCommand(name, configPath string) cmdline.Command {
+	if configPath == "" {
+		return cmdline.For(name, "migrator preflight")
 	}
-	return shellquote.Join(argv)
+	return cmdline.For(name, "migrator preflight --config %v", configPath)
 }

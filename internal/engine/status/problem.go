@@ -3,10 +3,10 @@ package status
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
@@ -72,7 +72,6 @@ func detect(in *Input) []Problem {
 		p.Severity, p.Nodes = cmp.Or(p.Severity, SeverityNone), sampleIDs(p.Nodes)
 		// There is room for an error that ends with its remedy, and for the place that it names.
 		p.Cause = sanitize.Brief(p.Cause, sanitize.MaxCauseBytes+sanitize.MaxLineBytes)
-		p.Cause, p.Action = withName(p.Cause, in.Name), withName(p.Action, in.Name)
 		if p.ID == SafetyAlarm && in.State.Blocked != nil && !p.Recovering && independentOfBlock(in, *p) {
 			p.rank = halting // its advice may forbid what would otherwise end an outage
 		}
@@ -82,14 +81,6 @@ func detect(in *Input) []Problem {
 	}
 	slices.SortStableFunc(found, func(a, b Problem) int { return cmp.Compare(a.rank, b.rank) })
 	return found
-}
-
-var unnamedCommand = regexp.MustCompile("(`migrator (?:migration |node |gate )?(?:override|skip|declare-lost|retry|revert|advance|compare|drill|resume|pause|abandon|withdraw|status|file|preflight|quorum status|add|replace|accept|restart))(`| --)")
-
-// withName completes the commands in advice from a gate or the journal, which do not know
-// the migration's name. A service with several migrations rejects a command without it.
-func withName(action, name string) string {
-	return unnamedCommand.ReplaceAllString(action, "$1 "+name+"$2")
 }
 
 // Outages are the problems that one snapshot proves, for a caller without a journal.
@@ -222,23 +213,23 @@ func (p Problem) running(action string, command *Act) Problem {
 }
 
 func logsAct(in *Input, id int32) *Act {
-	return act("log", "Log", fmt.Sprintf("migrator node logs %s --node %d", in.Name, id))
+	return act("log", "Log", cmdline.For(in.Name, "migrator node logs --node %v", id))
 }
 
 func quorumAct(in *Input) *Act {
-	return act("quorum", "Check the quorum", "migrator quorum status "+in.Name)
+	return act("quorum", "Check the quorum", cmdline.For(in.Name, "migrator quorum status"))
 }
 
 func compareAct(in *Input) *Act {
-	return act("compare", "Compare", "migrator migration compare "+in.Name)
+	return act("compare", "Compare", cmdline.For(in.Name, "migrator migration compare"))
 }
 
 func gatesAct(in *Input) *Act {
-	return act("gates", "Show the gates", "migrator status "+in.Name+" --all")
+	return act("gates", "Show the gates", cmdline.For(in.Name, "migrator status --all"))
 }
 
-func retryAct(in *Input) *Act { return act("retry", "Retry", "migrator retry "+in.Name) }
+func retryAct(in *Input) *Act { return act("retry", "Retry", cmdline.For(in.Name, "migrator retry")) }
 
 func revertAct(in *Input, to cluster.Phase) *Act {
-	return act("revert", "Review the revert", "migrator revert "+in.Name+" --to "+string(to))
+	return act("revert", "Review the revert", cmdline.For(in.Name, "migrator revert --to %v", to))
 }

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
@@ -21,7 +22,7 @@ func (p Problem) offeringRestart(in *Input, id int32) Problem {
 		p.Action = "No action is needed: the running plan restarts " + nodeList(*in, []int32{id}) + "."
 		p.Command, p.needsOperator, p.Transient = nil, false, true
 	case why != "":
-		p.Action = humanize.Sentences(p.Action, "`migrator node restart` is not available now: "+why+".")
+		p.Action = humanize.Sentences(p.Action, cmdline.For(in.Name, "migrator node restart").Code()+" is not available now: "+why+".")
 	case len(harmlessEdits(in)) > 0 && !phases.MustFinish(s):
 		p.Command, p.needsOperator = nodePlanAct(in, "accept", "Review the edit", ""), true
 		p.Action = humanize.Sentences(p.Action, "First undo the edits of the properties files, or accept them with `"+p.Command.CLI+"`. The status then offers the restart.")
@@ -43,9 +44,9 @@ func awaitingFlag(in *Input) []int32 {
 
 func describeAwaitingFlag(in *Input) Problem {
 	p := Problem{Nodes: awaitingFlag(in), Headline: faultOf(gates.FlagGuard), Cause: "if it becomes active before the running plan has restarted it, it finalizes the migration permanently",
-		Action: "Do not restart or fail over any other controller. If the plan is waiting, `migrator status --all` shows why."}
+		Action: "Do not restart or fail over any other controller. If the plan is waiting, " + cmdline.For(in.Name, "migrator status --all").Code() + " shows why."}
 	if in.State.Paused {
-		p.Action = "Do not restart or fail over any other controller. Run `migrator resume`."
+		p.Action = "Do not restart or fail over any other controller. Run " + cmdline.For(in.Name, "migrator resume").Code() + "."
 	}
 	return p
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
@@ -234,18 +235,18 @@ func describeActivity(in Input, s Status) Story {
 }
 
 func describeFinished(in Input) Story {
-	out := Story{State: StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper when no other system uses it, and keep the evidence report.", Act: act("evidence", "Report", "migrator migration evidence "+in.Name)}
+	out := Story{State: StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper when no other system uses it, and keep the evidence report.", Act: act("evidence", "Report", cmdline.For(in.Name, "migrator migration evidence"))}
 	if isZooKeeperRetired(in) {
-		out.Headline, out.Why, out.ToDo = "The cluster runs on KRaft, and ZooKeeper is stopped.", "`migrator plan "+in.Name+" --journey` lists the changes that remain outside Kafka", "Keep the evidence report."
+		out.Headline, out.Why, out.ToDo = "The cluster runs on KRaft, and ZooKeeper is stopped.", cmdline.For(in.Name, "migrator plan --journey").Code()+" lists the changes that remain outside Kafka", "Keep the evidence report."
 	}
 	if len(in.Config.Pods()) > 0 {
-		out.ToDo += " Before the next helm upgrade, apply the values from `migrator migration export " + in.Name + " --format helm`."
+		out.ToDo += " Before the next helm upgrade, apply the values from " + cmdline.For(in.Name, "migrator migration export --format helm").Code() + "."
 	}
 	return out
 }
 
 func describePaused(in Input) Story {
-	resume := act("resume", "Resume", "migrator resume "+in.Name)
+	resume := act("resume", "Resume", cmdline.For(in.Name, "migrator resume"))
 	if in.State.Phase == cluster.Hybrid {
 		return Story{State: StoryPaused, Headline: "Paused in hybrid: the brokers run in two different modes.", Why: "the cluster should not stay in this phase", ToDo: "Resume or revert the migration.", Act: resume}
 	}
@@ -293,7 +294,9 @@ func progressOf(in Input) *Progress {
 	return p
 }
 
-func act(verb, label, cli string) *Act { return &Act{Verb: verb, Label: label, CLI: cli} }
+func act(verb, label string, command cmdline.Command) *Act {
+	return &Act{Verb: verb, Label: label, CLI: command.String()}
+}
 
 // uncapitalize lowercases the first letter of a sentence for embedding in another. Mixed-case names
 // keep their capitals.

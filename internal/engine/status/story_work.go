@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
@@ -15,7 +16,7 @@ const allPass = "all gates pass"
 
 // describeOffer summarizes the plan that is waiting for approval.
 func describeOffer(in Input, p plan.Plan, problems []Problem) Story {
-	out := Story{State: StoryYourTurn, Why: allPass, ToDo: "Review the plan, then approve it.", Act: act("advance", "Approve", "migrator advance "+in.Name)}
+	out := Story{State: StoryYourTurn, Why: allPass, ToDo: "Review the plan, then approve it.", Act: act("advance", "Approve", cmdline.For(in.Name, "migrator advance"))}
 	if phases.StartsUnattended(in.Config, in.State, p) {
 		out.State, out.ToDo, out.Act = StoryWorking, nothing, nil
 	}
@@ -37,7 +38,7 @@ func describeOffer(in Input, p plan.Plan, problems []Problem) Story {
 		out.Headline = fmt.Sprintf("Ready to start the dual-write soak (%s, with controller failover drills).", formatDuration(p.Limits.Soak))
 	case "finalize":
 		out.Headline, out.Why, out.ToDo = "Ready to finalize the migration. This cannot be reverted.", "the soak and the failover drills have passed", "Review the plan, then confirm it with the name of the migration."
-		out.Act = act("advance", "Finalize", "migrator advance "+in.Name)
+		out.Act = act("advance", "Finalize", cmdline.For(in.Name, "migrator advance"))
 	default:
 		out.Headline = "Ready to run the plan " + p.Called() + "."
 	}
@@ -112,7 +113,7 @@ func formatDuration(d time.Duration) string {
 // describeStep summarizes the open step.
 func describeStep(in Input, step plan.Step) Story {
 	out := Story{State: StoryWorking, ToDo: nothing}
-	pause := act("pause", "Pause", "migrator pause "+in.Name)
+	pause := act("pause", "Pause", cmdline.For(in.Name, "migrator pause"))
 	if w := windowOf(in); w != nil && w.Open {
 		out.Headline, out.Why = fmt.Sprintf("No active controller for %s.", formatDuration(in.Now.Sub(w.Begun))), "this is a planned handover of the controller role. Topic creation and leader elections resume when it ends, and migrator alerts if it takes too long"
 		return out

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
@@ -107,10 +108,10 @@ func describeUpgradeOffer(in Input, entry catalog.Plan, cost string, out Story) 
 	}
 	if entry.Confirm {
 		out.ToDo = "Review the plan, then confirm it with the name of the migration."
-		out.Act = act("advance", catalog.Summary(entry.Name), "migrator advance "+in.Name)
+		out.Act = act("advance", catalog.Summary(entry.Name), cmdline.For(in.Name, "migrator advance"))
 	}
 	if entry.Optional {
-		out.Skip = act("skip", "Skip this plan", "migrator migration skip "+in.Name+" --plan "+entry.Name)
+		out.Skip = act("skip", "Skip this plan", cmdline.For(in.Name, "migrator migration skip --plan %v", entry.Name))
 	}
 	return out
 }
@@ -172,7 +173,7 @@ func abandonAct(in Input) *Act {
 		return nil
 	}
 	if entry, _ := catalog.Named(in.State.Run.Plan.Called()); entry.Optional && !in.State.Run.Plan.CleansUp() {
-		return act("skip", "Skip this plan", "migrator migration skip "+in.Name+" --plan "+entry.Name)
+		return act("skip", "Skip this plan", cmdline.For(in.Name, "migrator migration skip --plan %v", entry.Name))
 	}
-	return act("abandon", "Abandon this plan", "migrator migration abandon "+in.Name)
+	return act("abandon", "Abandon this plan", cmdline.For(in.Name, "migrator migration abandon"))
 }

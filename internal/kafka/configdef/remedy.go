@@ -1,19 +1,14 @@
 package configdef
 
 import (
-	"fmt"
 	"strings"
 
-	"migrator/internal/base/sanitize"
-	"migrator/internal/base/shellquote"
+	"migrator/internal/base/cmdline"
 )
 
 // Default is the name of the default entity in ZooKeeper. Its configs apply to all entities of its
 // type.
 const Default = "<default>"
-
-// maxName is the maximum length of a Kafka topic name.
-const maxName = 249
 
 // Unreadable returns the reason why Kafka cannot parse a stored value, or "". Surrounding
 // whitespace is an error, because Kafka sometimes parses a number without using its definition.
@@ -30,17 +25,17 @@ func (s Setting) Unreadable(value string) string {
 func (s Setting) Mend(bootstrap, kind, name, value string) string {
 	command := Alter(bootstrap, kind, name)
 	if trimmed := strings.TrimSpace(value); s.Number() && s.Validate(trimmed) == "" {
-		return command + " --add-config " + s.Key + "=" + trimmed
+		return command.With("--add-config %v=%v", s.Key, trimmed).String()
 	}
-	return command + " --delete-config " + s.Key + " (or --add-config with the intended value)"
+	return command.With("--delete-config %v", s.Key).String() + " (or --add-config with the intended value)"
 }
 
 // Alter returns the start of a kafka-configs.sh command that alters one entity or the default
 // entity.
-func Alter(bootstrap, kind, name string) string {
-	entityFlag := "--entity-name " + shellquote.Word(sanitize.Truncate(name, maxName))
+func Alter(bootstrap, kind, name string) cmdline.Command {
+	command := cmdline.New("kafka-configs.sh --bootstrap-server %v --entity-type %v", bootstrap, kind)
 	if name == Default {
-		entityFlag = "--entity-default"
+		return command.With("--entity-default --alter")
 	}
-	return fmt.Sprintf("kafka-configs.sh --bootstrap-server %s --entity-type %s %s --alter", bootstrap, kind, entityFlag)
+	return command.With("--entity-name %v --alter", name)
 }

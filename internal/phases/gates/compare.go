@@ -6,17 +6,20 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
 )
 
 // parityToDo is what to do about differences between the two stores.
-var parityToDo = advice{"While ZooKeeper and the KRaft metadata log differ, a revert would lose the changes that are missing in ZooKeeper.",
-	"Compare the named entities on both sides. " +
-		"The metadata log is authoritative: manual changes in ZooKeeper are lost, so make changes with Kafka's tools. " +
-		"If dual write is working, restart the active controller with `migrator node restart --node ID`: its successor compares everything (KAFKA-15010) and writes the missing changes to ZooKeeper. " +
-		"To tolerate a difference in a config, credential or ACL, override the gate: `migrator gate override --gate parity --reason TEXT`."}
+func parityToDo(migration string) advice {
+	return advice{"While ZooKeeper and the KRaft metadata log differ, a revert would lose the changes that are missing in ZooKeeper.",
+		"Compare the named entities on both sides. " +
+			"The metadata log is authoritative: manual changes in ZooKeeper are lost, so make changes with Kafka's tools. " +
+			"If dual write is working, restart the active controller with " + cmdline.For(migration, "migrator node restart --node ID").Code() + ": its successor compares everything (KAFKA-15010) and writes the missing changes to ZooKeeper. " +
+			"To tolerate a difference in a config, credential or ACL, override the gate: " + cmdline.For(migration, "migrator gate override --gate parity --reason TEXT").Code() + "."}
+}
 
 // Comparison is what both stores say about everything that the copy carries
 // and dual write keeps.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
@@ -17,7 +18,7 @@ var runningGate = aboutBatch("node", safety(Running, "MIG151", "The processes of
 
 func judgeRunning(l *look) {
 	l.todo = advice{"The node was started, but its process has exited.",
-		"Check its server log; the previous properties file is kept next to the new one. Fix the cause and run `migrator retry` to start the node again, or revert."}
+		"Check its server log; the previous properties file is kept next to the new one. Fix the cause and run " + cmdline.For(l.migration(), "migrator retry").Code() + " to start the node again, or revert."}
 	if !l.needStep() {
 		return
 	}
@@ -26,7 +27,7 @@ func judgeRunning(l *look) {
 			l.bad("", "%s is not running", n.Name())
 			if slices.Contains(l.v.Settings.Pods, n.ID) {
 				l.todo = advice{"Its pod is pending, as during a node drain, or its container has exited.",
-					"Check the pod with `kubectl describe pod`. Once it runs, run `migrator retry` if the plan is blocked."}
+					"Check the pod with `kubectl describe pod`. Once it runs, run " + cmdline.For(l.migration(), "migrator retry").Code() + " if the plan is blocked."}
 			}
 		}
 	}
@@ -284,7 +285,7 @@ var electionsGate = safety(Elections, "MIG156", "The partitions that the batch l
 // metadata showed full ISRs while no election succeeded (KAFKA-20488).
 func judgeElections(l *look) {
 	l.todo = advice{"The partitions that the batch led have had no leader election since the restart.",
-		"If their leader epoch does not change, the controller's elections are being rejected: do not restart more nodes, and search the controller's log for 'Aborted leader election' (KAFKA-20488). If there is no such line and the controller changed during the restart, no controller was available to run the elections: restart the brokers of the batch again with `migrator node restart --node ID`, and the step continues."}
+		"If their leader epoch does not change, the controller's elections are being rejected: do not restart more nodes, and search the controller's log for 'Aborted leader election' (KAFKA-20488). If there is no such line and the controller changed during the restart, no controller was available to run the elections: restart the brokers of the batch again with " + cmdline.For(l.migration(), "migrator node restart --node ID").Code() + ", and the step continues."}
 	if !l.needStep() {
 		return
 	}
@@ -361,7 +362,7 @@ func judgeNoFatal(l *look) {
 			l.bad("", "%s discarded its dynamic configs: %q", n.Name(), sanitize.Line(lines.Dropped))
 		case n.Role == cluster.Broker && lines.Unapplied != "":
 			l.todo = advice{"The broker keeps its previous configs while it runs, but at its next start it would discard all dynamic configs, including retention. The next lines of its server log name the config that Kafka rejected.",
-				fmt.Sprintf("Correct or delete it with kafka-configs.sh. Only then run `migrator node restart --node %d`, and the step continues.", n.ID)}
+				fmt.Sprintf("Correct or delete it with kafka-configs.sh. Only then run %s, and the step continues.", cmdline.For(l.migration(), "migrator node restart --node %v", n.ID).Code())}
 			l.bad("", "%s rejected a dynamic config change: %q", n.Name(), sanitize.Line(lines.Unapplied))
 		case len(lines.Fatal) > 0: // also when other lines are missing
 			l.bad("", "%s logged %q (%s in total)", n.Name(), sanitize.Line(lines.Fatal[len(lines.Fatal)-1]), humanize.Count(len(lines.Fatal), "line", "lines"))

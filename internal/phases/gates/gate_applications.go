@@ -3,6 +3,7 @@ package gates
 import (
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/traffic"
@@ -44,12 +45,12 @@ func (l *look) useOffsets() bool {
 }
 
 // ApplicationRemedy is the advice for an incident that fails the gate.
-func ApplicationRemedy(gate string) string {
-	return "Ask the application's owner to check its log. If this is expected, run `migrator gate override --gate " + gate + " --reason REASON`."
+func ApplicationRemedy(migration, gate string) string {
+	return "Ask the application's owner to check its log. If this is expected, run " + cmdline.For(migration, "migrator gate override --gate %v --reason REASON", gate).Code() + "."
 }
 
 func (l *look) noteIncidents(gate string) {
-	l.todo = advice{action: ApplicationRemedy(gate)}
+	l.todo = advice{action: ApplicationRemedy(l.migration(), gate)}
 	for _, i := range l.v.Traffic.Open() {
 		if GateOfIncident(i) == gate {
 			l.bad(i.Subject(), "%s", i)
@@ -93,7 +94,7 @@ func judgeCriticalApplications(l *look) {
 		}
 	}
 	if !hasIncidents && len(l.problems) > 0 {
-		l.todo.action = "Check the application, its name in migrations.yaml and migrator's permissions. To continue without it, run `migrator gate override --gate " + CriticalApplications + " --reason REASON`."
+		l.todo.action = "Check the application, its name in migrations.yaml and migrator's permissions. To continue without it, run " + cmdline.For(l.migration(), "migrator gate override --gate %v --reason REASON", CriticalApplications).Code() + "."
 	}
 	l.pass("the critical groups and topics are working")
 }

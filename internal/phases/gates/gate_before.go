@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 )
@@ -15,7 +16,7 @@ var noOtherDownGate = availability(NoOtherDown, "MIG141", "No node outside the b
 
 func judgeNoOtherDown(l *look) {
 	l.todo = advice{"A node is already down, so restarting the batch would take down a second one.",
-		"Bring the named nodes back first, or override this gate. For a broker that will not return soon, run `migrator node declare-lost --node ID --reason TEXT`."}
+		"Bring the named nodes back first, or override this gate. For a broker that will not return soon, run " + cmdline.For(l.migration(), "migrator node declare-lost --node ID --reason TEXT").Code() + "."}
 	brokers := l.brokers()
 	if l.revivesOnlyBroker() {
 		l.note("the only broker is already down")
@@ -76,7 +77,7 @@ var batchFileGate = safety(BatchFile, "MIG146", "The properties files of the bat
 
 func judgeBatchFile(l *look) {
 	l.todo = advice{"The plan was built from different content, so the reviewed diff no longer applies.",
-		acceptEdits.action}
+		acceptEdits(l.migration()).action}
 	if !l.needStep() {
 		return
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/facts"
 )
 
@@ -33,7 +34,7 @@ func judgeOwnCommand(l *look) {
 	fails := last.Exit != 0 && slices.Equal(last.Batch, batch)
 	switch overridden := accepted(l.v.Accepted, Verdict{Gate: OwnCommand, Subjects: []string{wholeRevert}}); {
 	case l.v.Revert && fails:
-		l.todo.action = "To revert regardless, run `migrator gate override --gate " + OwnCommand + " --reason REASON`. That covers the whole revert."
+		l.todo.action = "To revert regardless, run " + cmdline.For(l.migration(), "migrator gate override --gate %v --reason REASON", OwnCommand).Code() + ". That covers the whole revert."
 		l.bad(wholeRevert, "%s", describeExit(last))
 		return
 	case l.v.Revert && overridden:

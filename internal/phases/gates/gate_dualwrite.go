@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -33,7 +34,7 @@ var dualWriteGate = safety(DualWrite, "MIG135", "Dual write to ZooKeeper is acti
 
 func judgeDualWrite(l *look) {
 	l.todo = advice{"New metadata changes exist only in KRaft, so a revert would lose them.",
-		"Check ZooKeeper, and search the active controller's server log for a migration fault. If its migration driver hangs, restart it with `migrator node restart --node ID`; its successor compares everything again."}
+		"Check ZooKeeper, and search the active controller's server log for a migration fault. If its migration driver hangs, restart it with " + cmdline.For(l.migration(), "migrator node restart --node ID").Code() + "; its successor compares everything again."}
 	m, okM := use(l, "/migration", l.v.Snapshot.Migration)
 	leader, okLeader := l.leader()
 	if writable, ok := use(l, "whether ZooKeeper accepts writes", l.v.Snapshot.Writable); ok && !writable {

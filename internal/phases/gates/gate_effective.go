@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 )
@@ -171,18 +172,19 @@ func (c configChange) String() string {
 	return fmt.Sprintf("%s was %q and is %q", sanitize.Line(c.key), sanitize.Line(configgen.Redact(c.key, c.before)), sanitize.Line(configgen.Redact(c.key, c.after)))
 }
 
-// shellSafe matches text that needs no quoting in a shell.
-var shellSafe = regexp.MustCompile(`^[A-Za-z0-9_.:/@+,-]+$`)
+// plainConfig matches text that kafka-configs.sh reads literally in --add-config, apart from commas.
+var plainConfig = regexp.MustCompile(`^[A-Za-z0-9_.:/@+,-]+$`)
 
 // remedy explains how to restore the previous value.
 func (l configLoss) remedy(ids []int32) string {
 	const harmless = " If the new value is correct, override this gate; the override also covers the same change on other brokers."
-	if !configgen.Changeable(l.key) || !shellSafe.MatchString(l.before) || !shellSafe.MatchString(l.key) {
+	if !configgen.Changeable(l.key) || !plainConfig.MatchString(l.before) || !plainConfig.MatchString(l.key) {
 		return "To keep the previous value, add it to the node's `settings` in migrations.yaml and restart the service, which offers the remaining steps as a new plan." + harmless
 	}
 	value := l.before
 	if strings.Contains(value, ",") {
-		value = "'[" + value + "]'"
+		value = "[" + value + "]"
 	}
-	return fmt.Sprintf("Restore the previous value now on each named broker: `kafka-configs.sh --bootstrap-server HOST:PORT --entity-type brokers --entity-name %d --alter --add-config %s=%s`. It takes effect without a restart.", ids[0], l.key, value) + harmless
+	restore := cmdline.New("kafka-configs.sh --bootstrap-server HOST:PORT --entity-type brokers --entity-name %v --alter --add-config %v=%v", ids[0], l.key, value)
+	return "Restore the previous value now on each named broker: " + restore.Code() + ". It takes effect without a restart." + harmless
 }

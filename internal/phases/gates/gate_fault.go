@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
@@ -104,7 +105,7 @@ func (l *look) faultRemedy(controller int32, line string) string {
 		if found := l.invalidNumberFixes(line); len(found) > 0 {
 			return "Controllers resign because of a config that Kafka cannot parse: " + listed(found, "; ") + ". The command fails while there is no active controller, so repeat it until it succeeds. Do not restart any node in the meantime."
 		}
-		return "Controllers resign because of a number that Kafka cannot parse. The next lines of that controller's server log show where it was read, and `migrator preflight` lists such configs while they are still in ZooKeeper. Correct the config with kafka-configs.sh, and do not restart any node in the meantime."
+		return "Controllers resign because of a number that Kafka cannot parse. The next lines of that controller's server log show where it was read, and " + cmdline.For(l.migration(), "migrator preflight").Code() + " lists such configs while they are still in ZooKeeper. Correct the config with kafka-configs.sh, and do not restart any node in the meantime."
 	}
 	return faultAdvice
 }

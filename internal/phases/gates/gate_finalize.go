@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
@@ -16,7 +17,7 @@ var soakWholeGate = safety(SoakWhole, "MIG171", "The soak is complete.",
 
 func judgeSoakWhole(l *look) {
 	l.todo = advice{"The soak shows that dual write is stable over time.",
-		"Wait for it to complete. `migrator status` shows anything that pauses the clock."}
+		"Wait for it to complete. " + cmdline.For(l.migration(), "migrator status").Code() + " shows anything that pauses the clock."}
 	s := l.v.Soak
 	switch {
 	case s.Required <= 0 && l.v.Phase == cluster.Load:
@@ -37,7 +38,7 @@ var drillPassedGate = safety(DrillPassed, "MIG172", "Every configured drill has 
 
 func judgeDrillPassed(l *look) {
 	l.todo = advice{"A controller failover must succeed before the migration becomes irreversible.",
-		"Wait for the planned drill, or start one with `migrator migration drill`."}
+		"Wait for the planned drill, or start one with " + cmdline.For(l.migration(), "migrator migration drill").Code() + "."}
 	wanted := l.v.DrillsWanted
 	if len(wanted) == 0 {
 		l.unsure("the configured drills; at least one is required")
@@ -60,7 +61,7 @@ var wayBackGate = safety(WayBack, "MIG173", "The migration can be reverted.",
 // that was formatted during the migration (KAFKA-20762) or a missing /controller_epoch.
 func judgeWayBack(l *look) {
 	l.todo = advice{"A broker whose log directory was formatted during the migration has meta.properties version 1 and cannot start in ZooKeeper mode (KAFKA-20762).",
-		"Run `migrator node add --node ID` for each named broker. It rewrites the file as version 0, with broker.id, cluster.id and directory.id."}
+		"Run " + cmdline.For(l.migration(), "migrator node add --node ID").Code() + " for each named broker. It rewrites the file as version 0, with broker.id, cluster.id and directory.id."}
 	for _, n := range l.brokers() {
 		dirs, ok := l.folders(n)
 		for _, d := range dirs {
@@ -68,7 +69,7 @@ func judgeWayBack(l *look) {
 			case !ok:
 			case !d.Exists:
 				if len(l.nodes) == 0 {
-					l.todo = advice{"A revert would start this broker without its data.", "Check that its volumes are mounted. If a disk was replaced, run `migrator node replace --node ID`."}
+					l.todo = advice{"A revert would start this broker without its data.", "Check that its volumes are mounted. If a disk was replaced, run " + cmdline.For(l.migration(), "migrator node replace --node ID").Code() + "."}
 					if slices.Contains(l.v.Settings.NoNodePlan, n.ID) {
 						l.todo.action = "Check that its volumes are mounted. If a disk was replaced, create version 0 of meta.properties on it, and start the broker only when each of its partitions has another leader."
 					}

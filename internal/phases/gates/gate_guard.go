@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
@@ -44,7 +45,7 @@ var controllerFreeGate = safety(ControllerFree, "MIG191", "No old KRaft controll
 // stopped; a KRaft id there afterwards is an old controller come back.
 func judgeControllerFree(l *look) {
 	l.todo = advice{"An old controller was started. While it holds /controller, the ZooKeeper-mode brokers have no controller.",
-		"Stop and disable it, then run `migrator revert --to initial` to release /controller again."}
+		"Stop and disable it, then run " + cmdline.For(l.migration(), "migrator revert --to initial").Code() + " to release /controller again."}
 	h, okHolder := use(l, "/controller", l.v.Snapshot.Holder)
 	m, okMigration := use(l, "/migration", l.v.Snapshot.Migration)
 	switch {
@@ -97,7 +98,7 @@ var someoneActsGate = safety(SomeoneActs, "MIG192", "There is an active controll
 // KRaft controller refuses every write and no broker is controller. A copy that
 // failed or stands still leaves it so for ever.
 func judgeSomeoneActs(l *look) {
-	l.todo = advice{action: "Topic creation and leader elections have stopped, so do not stop any broker. Search the active controller's server log for a migration fault. If you cannot fix it within minutes, run `migrator revert --to initial` to return the controller role to a broker."}
+	l.todo = advice{action: "Topic creation and leader elections have stopped, so do not stop any broker. Search the active controller's server log for a migration fault. If you cannot fix it within minutes, run " + cmdline.For(l.migration(), "migrator revert --to initial").Code() + " to return the controller role to a broker."}
 	h, okHolder := use(l, "/controller", l.v.Snapshot.Holder)
 	m, okMigration := use(l, "/migration", l.v.Snapshot.Migration)
 	down, s := stoppedForGood(l.v), l.v.Memory.sync
@@ -190,7 +191,7 @@ var migrationOursGate = safety(MigrationOurs, "MIG193", "/migration is not left 
 // skips the copy then, and deletes from ZooKeeper what its own log lacks, every
 // topic, as soon as its log's offset has passed the stored one.
 func judgeMigrationOurs(l *look) {
-	l.todo = advice{action: "Stop all controllers now. Nothing is lost until this quorum's metadata log passes the offset in /migration; after that, every topic is deleted. Then run `migrator revert --to initial`, which deletes /migration while the controllers are stopped."}
+	l.todo = advice{action: "Stop all controllers now. Nothing is lost until this quorum's metadata log passes the offset in /migration; after that, every topic is deleted. Then run " + cmdline.For(l.migration(), "migrator revert --to initial").Code() + ", which deletes /migration while the controllers are stopped."}
 	m, ok := use(l, "/migration", l.v.Snapshot.Migration)
 	switch {
 	case !ok:

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -116,7 +117,7 @@ var sameIdentityGate = aboutBatch("broker", permanent(availability(SameIdentity,
 
 func judgeSameIdentity(l *look) {
 	l.todo = advice{"The plan did not make this change, and it would repeat on the other brokers.",
-		"Compare the broker's start command, environment and hostname with those of a broker that has not restarted. Correct them and run `migrator node restart --node ID`, or revert. If the change is intended, override the gate."}
+		"Compare the broker's start command, environment and hostname with those of a broker that has not restarted. Correct them and run " + cmdline.For(l.migration(), "migrator node restart --node ID").Code() + ", or revert. If the change is intended, override the gate."}
 	if !l.needStep() {
 		return
 	}

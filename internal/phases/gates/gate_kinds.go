@@ -1,9 +1,7 @@
 package gates
 
 import (
-	"fmt"
-	"strings"
-
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/kraftlog"
 )
@@ -34,8 +32,8 @@ func judgeOldKinds(l *look) {
 }
 
 func deleteCommandHint(f kraftlog.Foreign) string {
-	if f.Type != "client-metrics" || strings.ContainsAny(f.Name, "' \n") {
+	if f.Type != "client-metrics" {
 		return ""
 	}
-	return fmt.Sprintf(": kafka-client-metrics.sh --bootstrap-server HOST:PORT --delete --name %s", sanitize.Line(f.Name))
+	return ": " + cmdline.New("kafka-client-metrics.sh --bootstrap-server HOST:PORT --delete --name %v", f.Name).Code()
 }

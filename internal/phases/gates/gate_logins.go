@@ -3,6 +3,7 @@ package gates
 import (
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 )
 
@@ -18,7 +19,7 @@ var controllerLoginsGate = served(availability(ControllerLogins, "MIG179", "Ever
 
 func judgeControllerLogins(l *look) {
 	l.todo = advice{"After the metadata migration, the brokers would get no leader changes from this controller.",
-		"Correct the keytab, certificate or permission; migrator repeats the check. If a JAAS file has changed, run `migrator node restart --node controllers`. To change a controller's `settings`, run `migrator revert --to initial` first. If the check cannot run on the host, verify the logins manually and override the gate."}
+		"Correct the keytab, certificate or permission; migrator repeats the check. If a JAAS file has changed, run " + cmdline.For(l.migration(), "migrator node restart --node controllers").Code() + ". To change a controller's `settings`, run " + cmdline.For(l.migration(), "migrator revert --to initial").Code() + " first. If the check cannot run on the host, verify the logins manually and override the gate."}
 	checks, ok := useAged(l, "the controllers' logins", l.v.Snapshot.Logins, ageRule{limit: max(l.v.Settings.MaxFactAge, loginsMaxAge), afterEffect: true})
 	if !ok {
 		return

@@ -3,6 +3,7 @@ package gates
 import (
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -81,7 +82,7 @@ var brokerGoneGate = safety(BrokerGone, "MIG108", "The broker to change is stopp
 	"The broker to change is still live.", judgeBrokerGone)
 
 func judgeBrokerGone(l *look) {
-	l.todo = advice{"This step is safe only for a stopped broker.", "Wait for its session to expire. If a supervisor has started it again, stop it, or run `migrator migration abandon` and repeat the command."}
+	l.todo = advice{"This step is safe only for a stopped broker.", "Wait for its session to expire. If a supervisor has started it again, stop it, or run " + cmdline.For(l.migration(), "migrator migration abandon").Code() + " and repeat the command."}
 	var ids []int32
 	if l.v.Unadopted && l.needStep() {
 		ids = l.v.Step.Batch
@@ -108,7 +109,7 @@ var unregisteredGate = safety(Unregistered, "MIG109", "The removed broker is not
 	"The removed broker is still registered.", judgeUnregistered)
 
 func judgeUnregistered(l *look) {
-	l.todo = advice{"Kafka can assign replicas to a registered broker.", "Stop and disable the broker. Then run `migrator migration abandon`, and remove it again."}
+	l.todo = advice{"Kafka can assign replicas to a registered broker.", "Stop and disable the broker. Then run " + cmdline.For(l.migration(), "migrator migration abandon").Code() + ", and remove it again."}
 	id, named := l.member()
 	if log, ok := use(l, "metadata log", l.v.Snapshot.Log); named && ok {
 		if _, registered := log.Image.Brokers[id]; registered {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 )
@@ -40,7 +41,7 @@ func judgeNoOldClients(l *look) {
 		case api.Series != cluster.Series4:
 			l.bad(n.Name(), "the request log of %s shows nothing: %s", n.Name(), cmp.Or(seen.Blind[n.ID], "the broker is not running"))
 			if len(seen.Clients) == 0 {
-				l.todo = advice{action: "Add the file to which kafka.request.logger writes to the broker's `logs`. If Kafka denies migrator's requests, grant it DescribeConfigs and AlterConfigs on the cluster. If the broker has restarted, run `migrator migration abandon` and approve the plan again. To continue without the check, override this gate."}
+				l.todo = advice{action: "Add the file to which kafka.request.logger writes to the broker's `logs`. If Kafka denies migrator's requests, grant it DescribeConfigs and AlterConfigs on the cluster. If the broker has restarted, run " + cmdline.For(l.migration(), "migrator migration abandon").Code() + " and approve the plan again. To continue without the check, override this gate."}
 			}
 		}
 	}

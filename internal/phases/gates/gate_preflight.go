@@ -3,6 +3,7 @@ package gates
 import (
 	"fmt"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 )
 
@@ -23,7 +24,7 @@ func judgePreflightUse(l *look) { l.preflight(false) }
 // preflight weighs the findings of one kind. What could not be ruled out is
 // unknown; a finding about availability may be accepted by its code.
 func (l *look) preflight(safety bool) {
-	l.todo = advice{action: "Run `migrator preflight` to see each finding with its locations and remedies."}
+	l.todo = advice{action: "Run " + cmdline.For(l.migration(), "migrator preflight").Code() + " to see each finding with its locations and remedies."}
 	p, ok := useAged(l, "findings", l.v.Snapshot.Preflight, ageRule{limit: max(l.v.Settings.MaxFactAge, preflightMaxAge), afterEffect: true})
 	if !ok {
 		return

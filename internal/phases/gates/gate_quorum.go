@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
@@ -169,7 +170,9 @@ func judgeControllersReg(l *look) {
 }
 
 // provisionAgain discards the quorum, so only a committed record of its log may lead to this advice.
-const provisionAgain = "run `migrator revert --to initial`, which stops the controllers and moves their log directories away, and provision them again"
+func (l *look) provisionAgain() string {
+	return "run " + cmdline.For(l.migration(), "migrator revert --to initial").Code() + ", which stops the controllers and moves their log directories away, and provision them again"
+}
 
 const MetadataVersion = "metadata-version"
 
@@ -190,7 +193,7 @@ func judgeMetadataVersion(l *look) {
 			l.bad("", "the metadata log has no finalized metadata.version")
 		case have != *want:
 			if lg.Image.HasState && lg.Image.State == cluster.StatePreMigration {
-				l.todo = advice{action: "Brokers can register only if the finalized metadata.version equals their inter.broker.protocol.version. No metadata has been migrated yet: " + provisionAgain + " with the correct version."}
+				l.todo = advice{action: "Brokers can register only if the finalized metadata.version equals their inter.broker.protocol.version. No metadata has been migrated yet: " + l.provisionAgain() + " with the correct version."}
 			}
 			l.bad("", "metadata.version is finalized at level %d, but the brokers are at level %d", have, *want)
 		}
@@ -217,7 +220,7 @@ func judgePreMigration(l *look) {
 	l.todo = advice{action: "The metadata migration can start only from PRE_MIGRATION. A new quorum needs a few seconds to record it. If this lasts, check the controllers' server logs."}
 	if state, ok := l.state(); ok && state != cluster.StatePreMigration {
 		if state == cluster.StateNone {
-			l.todo = advice{action: "The metadata migration can start only from PRE_MIGRATION. NONE means that a controller first started with migration disabled: " + provisionAgain + "."}
+			l.todo = advice{action: "The metadata migration can start only from PRE_MIGRATION. NONE means that a controller first started with migration disabled: " + l.provisionAgain() + "."}
 		}
 		l.bad("", "the state in the metadata log is %s", state)
 	}
@@ -246,7 +249,7 @@ var migrationFreshGate = safety(MigrationFresh, "MIG125", "/migration exists, an
 	"The /migration znode is missing or not in its initial state.", judgeMigrationFresh)
 
 func judgeMigrationFresh(l *look) {
-	l.todo = advice{action: "If /migration has an offset, a new quorum skips the metadata migration and overwrites ZooKeeper with its empty metadata, which deletes every topic. Stop all controllers now, before their metadata log passes that offset (about three minutes). Then run `migrator revert --to initial`, which saves and deletes /migration."}
+	l.todo = advice{action: "If /migration has an offset, a new quorum skips the metadata migration and overwrites ZooKeeper with its empty metadata, which deletes every topic. Stop all controllers now, before their metadata log passes that offset (about three minutes). Then run " + cmdline.For(l.migration(), "migrator revert --to initial").Code() + ", which saves and deletes /migration."}
 	m, ok := use(l, "/migration", l.v.Snapshot.Migration)
 	switch {
 	case !ok:

@@ -3,6 +3,7 @@ package gates
 import (
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
@@ -52,7 +53,7 @@ var zooKeeperUnusedGate = served(availability(ZooKeeperUnused, "MIG138", "ZooKee
 	"ZooKeeper may still have clients.", judgeZooKeeperUnused))
 
 func judgeZooKeeperUnused(l *look) {
-	l.todo = advice{action: "Move the clients at the named addresses off ZooKeeper, or override the gate for them. `migrator plan` and `migrator preflight` also count as clients. If other systems share the ensemble, leave it running: `migrator migration skip --plan retire`."}
+	l.todo = advice{action: "Move the clients at the named addresses off ZooKeeper, or override the gate for them. " + cmdline.For(l.migration(), "migrator plan").Code() + " and " + cmdline.For(l.migration(), "migrator preflight").Code() + " also count as clients. If other systems share the ensemble, leave it running: " + cmdline.For(l.migration(), "migrator migration skip --plan retire").Code() + "."}
 	if l.zooKeeperEnded() {
 		l.requireShutdownConfirmation()
 		return

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
@@ -39,7 +40,7 @@ func ScramSample(image kraftlog.Image) []string {
 }
 
 func judgeScramLoaded(l *look) {
-	l.todo = scramAdvice(nil)
+	l.todo = l.scramAdvice(nil)
 	lg, ok := use(l, "metadata log", l.v.Snapshot.Log)
 	if !l.needStep() || !ok {
 		return
@@ -88,15 +89,15 @@ func (l *look) compareScram(n cluster.Node, sample []string, image kraftlog.Imag
 		}
 	}
 	if len(deleted) > 0 {
-		l.todo = scramAdvice(slices.Compact(slices.Sorted(slices.Values(deleted))))
+		l.todo = l.scramAdvice(slices.Compact(slices.Sorted(slices.Values(deleted))))
 	}
 }
 
-func scramAdvice(deleted []string) advice {
+func (l *look) scramAdvice(deleted []string) advice {
 	users := ""
 	if len(deleted) > 0 {
 		users = " (users: " + listed(deleted, ", ") + ")"
 	}
 	return advice{"The broker rejects these logins. Kafka can drop all credentials of a mechanism when it replays the deletion of one.",
-		"First create each deleted credential again with a random password" + users + ". Then restart the broker with `migrator node restart --node ID`."}
+		"First create each deleted credential again with a random password" + users + ". Then restart the broker with " + cmdline.For(l.migration(), "migrator node restart --node ID").Code() + "."}
 }

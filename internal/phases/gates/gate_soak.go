@@ -1,6 +1,7 @@
 package gates
 
 import (
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
@@ -75,7 +76,7 @@ var flagOnGate = safety(FlagOn, "MIG163", "Every controller has migration enable
 	"A controller has migration disabled.", judgeFlagOn)
 
 func judgeFlagOn(l *look) {
-	l.todo = advice{action: "If a controller without zookeeper.metadata.migration.enable=true becomes active, it finalizes the migration permanently. First restore the property in its file, then restart it with `migrator node restart --node ID`, unless it is the active controller. Do not cause a failover until then."}
+	l.todo = advice{action: "If a controller without zookeeper.metadata.migration.enable=true becomes active, it finalizes the migration permanently. First restore the property in its file, then restart it with " + cmdline.For(l.migration(), "migrator node restart --node ID").Code() + ", unless it is the active controller. Do not cause a failover until then."}
 	l.flags(cluster.KRaftMigrating)
 	l.pass("%s migration enabled, both at runtime and in the properties file", humanize.Count(len(l.v.Settings.Inventory.Controllers), "controller has", "controllers have"))
 }

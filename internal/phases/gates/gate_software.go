@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
@@ -24,7 +25,7 @@ var versionReachedGate = aboutBatch("node", safety(VersionReached, "MIG126", "Th
 // from its server log. It ignores the unrelated version number that a vendor's build logs.
 func judgeVersionReached(l *look) {
 	l.todo = advice{"The install command succeeded, but the node starts from a different location.",
-		"Install the version there and restart the node, or revert (`migrator revert`) and correct the command."}
+		"Install the version there and restart the node, or revert (" + cmdline.For(l.migration(), "migrator revert").Code() + ") and correct the command."}
 	if !l.needStep() {
 		return
 	}

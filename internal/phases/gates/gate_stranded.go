@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -12,15 +13,17 @@ const NoKRaftBroker = "no-kraft-broker"
 var noKRaftBrokerGate = permanent(availability(NoKRaftBroker, "MIG180", "No broker serves clients in KRaft mode when a revert returns the controller role.",
 	"A broker is still running in KRaft mode.", judgeNoKRaftBroker))
 
-const (
-	StrandedImpact = "Without the controllers, a KRaft broker keeps leading its partitions while the ZooKeeper-mode controller elects other leaders, and the records that it accepts are lost."
-	StrandedAction = "Kill the broker now, because its controlled shutdown would wait for the controllers. Then follow `migrator status`, which asks for a revert that includes it."
-)
+const StrandedImpact = "Without the controllers, a KRaft broker keeps leading its partitions while the ZooKeeper-mode controller elects other leaders, and the records that it accepts are lost."
+
+// StrandedAction is the advice for a broker that a revert has left in KRaft mode.
+func StrandedAction(migration string) string {
+	return "Kill the broker now, because its controlled shutdown would wait for the controllers. Then follow " + cmdline.For(migration, "migrator status").Code() + ", which asks for a revert that includes it."
+}
 
 // judgeNoKRaftBroker uses two signals, the brokers' own responses and the metadata log, and also
 // counts the brokers that are lost or unlisted.
 func judgeNoKRaftBroker(l *look) {
-	l.todo = advice{StrandedImpact, "Stop the broker, or run `migrator revert` again for a plan that includes it."}
+	l.todo = advice{StrandedImpact, "Stop the broker, or run " + cmdline.For(l.migration(), "migrator revert").Code() + " again for a plan that includes it."}
 	holder, ok := use(l, "/controller", l.v.Snapshot.Holder)
 	if !ok {
 		return
@@ -31,7 +34,7 @@ func judgeNoKRaftBroker(l *look) {
 	}
 	stopped := stoppedForGood(l.v)
 	if stopped {
-		l.todo.action = StrandedAction + " If migrator cannot reach its host, verify that the broker is off, and override this gate."
+		l.todo.action = StrandedAction(l.migration()) + " If migrator cannot reach its host, verify that the broker is off, and override this gate."
 	}
 	settled := map[int32]bool{}
 	for _, n := range slices.Concat(l.brokers(), l.v.Settings.Inventory.Lost) {

@@ -3,6 +3,7 @@ package gates
 import (
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
@@ -17,10 +18,10 @@ var topicIDsStoredGate = availability(TopicIDsStored, "MIG199", "ZooKeeper has t
 
 func judgeTopicIDsStored(l *look) {
 	l.todo = advice{"The next controller would assign a new ID, and the topic's replicas would reject it and stop replicating.",
-		"Do not restart the controller. Run `migrator migration repair`, which writes the ID back, and stop using tools that write to ZooKeeper directly (--zookeeper)."}
+		"Do not restart the controller. Run " + cmdline.For(l.migration(), "migrator migration repair").Code() + ", which writes the ID back, and stop using tools that write to ZooKeeper directly (--zookeeper)."}
 	if scan := aged(l.v, l.v.Snapshot.ZKTopics, topicsRule(l.v)); l.v.Revert && !scan.Known() && !scan.Begun().IsZero() &&
 		l.v.Step != nil && l.v.Now.Sub(l.v.Step.NotBefore) > 2*topicsMaxAge { // an unknown gate cannot be overridden
-		l.todo = advice{"A znode may have lost its topic ID.", "Run `migrator preflight` to find the cause. To continue the revert without this check, override the gate."}
+		l.todo = advice{"A znode may have lost its topic ID.", "Run " + cmdline.For(l.migration(), "migrator preflight").Code() + " to find the cause. To continue the revert without this check, override the gate."}
 		l.bad("unread topics", "the topics in ZooKeeper cannot be read: %s", sanitize.Cause(scan.Cause()))
 		return
 	}

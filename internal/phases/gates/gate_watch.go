@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
@@ -171,7 +172,7 @@ var filesOursGate = safety(FilesOurs, "MIG104", "Every node's properties file ha
 
 func judgeFilesOurs(l *look) {
 	l.todo = advice{"Another tool, such as configuration management, changed the file, so the node could restart in the wrong mode.",
-		"Disable that tool and restore the content (`migrator node file --node ID` prints it). If the edit does not affect the migration, accept it with `migrator node accept`."}
+		"Disable that tool and restore the content (" + cmdline.For(l.migration(), "migrator node file --node ID").Code() + " prints it). If the edit does not affect the migration, accept it with " + cmdline.For(l.migration(), "migrator node accept").Code() + "."}
 	count := 0
 	for _, n := range l.v.Settings.Inventory.Nodes() {
 		want, ok := l.v.Expected[n.ID]
@@ -187,7 +188,7 @@ func judgeFilesOurs(l *look) {
 		l.sameFile(n, want)
 	}
 	if l.harmless > 0 && l.harmless == len(l.problems) {
-		l.todo = acceptEdits
+		l.todo = acceptEdits(l.migration())
 	}
 	if count == 0 {
 		l.pass("no file content has been recorded yet")

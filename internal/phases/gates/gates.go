@@ -77,6 +77,7 @@ type Verdict struct {
 
 // Settings are the parts of migrations.yaml that gates judge by.
 type Settings struct {
+	Migration      string // its name
 	Inventory      cluster.Inventory
 	ClusterID      string // the id the migration's name is bound to; empty before the first observation
 	KafkaVersion   string

@@ -46,6 +46,9 @@ type problem struct {
 	detail  string // offsets and epochs, which a summary leaves out
 }
 
+// migration is the name for the commands in advice.
+func (l *look) migration() string { return l.v.Settings.Migration }
+
 // bad notes a reason to fail.
 func (l *look) bad(subject, format string, args ...any) {
 	l.problems = append(l.problems, problem{subject: subject, text: fmt.Sprintf(format, args...)})

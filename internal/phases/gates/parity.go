@@ -65,7 +65,7 @@ var parityGate = availability(Parity, "MIG137", "ZooKeeper and the KRaft metadat
 // may accept that. A config, quota, credential or ACL may be one that Kafka never
 // copies: a person who knows it accepts it by the gate's name.
 func judgeParity(l *look) {
-	l.todo = parityToDo
+	l.todo = parityToDo(l.migration())
 	s := l.v.Snapshot
 	zk, okZK := useAged(l, "topics in ZooKeeper", s.ZKTopics, topicsRule(l.v))
 	_, okDel := use(l, "/admin/delete_topics", s.Deleting)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
@@ -51,7 +52,7 @@ func (b *acceptBuilder) accept(n config.Node, e gates.Edit) (record.Edit, error)
 		if len(e.Endangering) > 0 {
 			why = humanize.List(e.Endangering, maxNamedKeys) + " must not change during the migration"
 		}
-		return record.Edit{}, fmt.Errorf("the properties file of %s cannot be accepted, because %s: `migrator node file --node %d` prints the recorded content", n.Name(), why, n.ID)
+		return record.Edit{}, fmt.Errorf("the properties file of %s cannot be accepted, because %s: %s prints the recorded content", n.Name(), why, cmdline.For(b.In.Migration.Name, "migrator node file --node %v", n.ID).Code())
 	}
 	file, _ := b.In.Snapshot.Files[n.ID].Get()
 	before, err := b.stored(e.Before)
@@ -109,7 +110,7 @@ func (b *acceptBuilder) controllerWarnings(n config.Node, before, after []byte) 
 			continue
 		}
 		if keys := configgen.Inherited(before, after, file.Content); len(keys) > 0 {
-			return []string{"The controllers need the same change to " + sanitize.Line(humanize.List(keys, maxNamedKeys)) + ". Edit their files, accept them, and run `migrator node restart` for the controllers."}
+			return []string{"The controllers need the same change to " + sanitize.Line(humanize.List(keys, maxNamedKeys)) + ". Edit their files, accept them, and run " + cmdline.For(b.In.Migration.Name, "migrator node restart").Code() + " for the controllers."}
 		}
 	}
 	return nil

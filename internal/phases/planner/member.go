@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
@@ -64,7 +65,7 @@ func BuildMember(name string, id int32, m config.Migration, s record.State, snap
 	case !listed:
 		return Built{}, fmt.Errorf("the service does not know node %d: list it in migrations.yaml, and reload the service", id)
 	case n.Role != cluster.Broker:
-		return Built{}, fmt.Errorf("node %d is a controller: use `migrator quorum replace`", id)
+		return Built{}, fmt.Errorf("node %d is a controller: use %s", id, cmdline.For(m.Name, "migrator quorum replace").Code())
 	case !CanJoin(n) && (name != plan.NodeRemove || !s.Lost[id]):
 		return Built{}, fmt.Errorf("broker %d is operated manually, is a pod, or uses `deliver`, which this command does not support", id)
 	}
@@ -119,7 +120,7 @@ func (b *memberBuilder) leave() error {
 	if !b.state.Lost[n.ID] {
 		file, read := b.In.Snapshot.Files[n.ID].Get()
 		if !read {
-			return fmt.Errorf("the host of broker %d cannot be read: if it is gone, first run `migrator node declare-lost --node %[1]d --reason TEXT`", n.ID)
+			return fmt.Errorf("the host of broker %d cannot be read: if it is gone, first run %s", n.ID, cmdline.For(b.In.Migration.Name, "migrator node declare-lost --node %v --reason TEXT", n.ID).Code())
 		}
 		b.member.Found = file.SHA256
 		stop.Sentence, stop.Batch, stop.Actions = "stop "+n.Name()+" permanently", []int32{n.ID}, []plan.Action{b.action(plan.Stop, 0, n.Commands.Stop)}
@@ -193,11 +194,11 @@ func (b *memberBuilder) wantedFile(found facts.File, serving bool) (file []byte,
 	known := b.state.Files[id] != "" && b.state.Absent[id] == ""
 	switch {
 	case b.In.Plan.Name == plan.NodeAdd && ToRestart(b.state)[id]:
-		return nil, nil, fmt.Errorf("the running plan already includes broker %d: if its disk is empty, use `migrator node replace`", id)
+		return nil, nil, fmt.Errorf("the running plan already includes broker %d: if its disk is empty, use %s", id, cmdline.For(b.In.Migration.Name, "migrator node replace").Code())
 	case b.In.Plan.Name == plan.NodeAdd:
 		return b.deriveFiles(found)
 	case !known:
-		return nil, nil, fmt.Errorf("broker %d is new to this migration: use `migrator node add`", id)
+		return nil, nil, fmt.Errorf("broker %d is new to this migration: use %s", id, cmdline.For(b.In.Migration.Name, "migrator node add").Code())
 	case serving:
 		return nil, nil, fmt.Errorf("broker %d is running: stop it, replace its disk, and repeat the command", id)
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
 	"migrator/internal/config"
@@ -86,7 +87,7 @@ func (b *Builder) restartByMode(ids []int32, s record.State, stored Contents, du
 		b.Add(catalog.AfterRestarts(roll, dualWrite))
 	}
 	if len(groups) > 0 {
-		return errors.New("zookeeper.metadata.migration.enable on a controller does not match the phase: follow `migrator status` first")
+		return errors.New("zookeeper.metadata.migration.enable on a controller does not match the phase: follow " + cmdline.For(b.In.Migration.Name, "migrator status").Code() + " first")
 	}
 	mayChangeConfigs := func(id int32) bool {
 		comparedLater := slices.ContainsFunc(s.Starts(), func(a plan.Action) bool { return *a.Node == id }) // by the interrupted step
@@ -111,7 +112,7 @@ func (b *Builder) dualWriting() (bool, error) {
 	case !known:
 		return false, fmt.Errorf("/controller is unknown: %s", snap.Holder.Cause())
 	case holder.KRaft():
-		return false, errors.New("the metadata migration is in progress, or the quorum is unreachable: follow `migrator status` first")
+		return false, errors.New("the metadata migration is in progress, or the quorum is unreachable: follow " + cmdline.For(b.In.Migration.Name, "migrator status").Code() + " first")
 	default:
 		return false, nil
 	}
@@ -127,11 +128,11 @@ func (b *Builder) restartable(id int32, s record.State) (config.Node, cluster.Mo
 	case !listed:
 		return n, "", fmt.Errorf("node %d is not in migrations.yaml, or is lost", id)
 	case !responds:
-		return n, "", fmt.Errorf("%s does not respond: follow `migrator status` to bring it back", n.Name())
+		return n, "", fmt.Errorf("%s does not respond: follow %s to bring it back", n.Name(), cmdline.For(b.In.Migration.Name, "migrator status").Code())
 	case !read:
 		return n, "", fmt.Errorf("%s of %s cannot be read: %s", n.Properties, n.Name(), b.In.Snapshot.Files[id].Cause())
 	case watched && file.SHA256 != expected:
-		return n, "", fmt.Errorf("the properties file of %s was edited: run `migrator node accept` first", n.Name())
+		return n, "", fmt.Errorf("the properties file of %s was edited: run %s first", n.Name(), cmdline.For(b.In.Migration.Name, "migrator node accept").Code())
 	case file.Mode != mode:
 		return n, "", fmt.Errorf("%s runs in %s mode, but its properties file is not for that mode: restore the file first", n.Name(), mode)
 	}

@@ -3,7 +3,7 @@ package runbook
 import (
 	"fmt"
 
-	"migrator/internal/base/shellquote"
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -61,7 +61,7 @@ func (w *writer) aroundBack(s plan.Step) {
 // znodes is what gives /controller back, by hand.
 func (w *writer) znodes() {
 	w.para("**Do this quickly**, in one ZooKeeper shell session. Until you finish, there is no controller, so leader elections and metadata changes are stopped.")
-	w.code("zookeeper-shell.sh " + shellquote.Word(w.tools.zookeeper))
+	w.code(cmdline.New("zookeeper-shell.sh %v", w.tools.zookeeper).String())
 	w.para("Run these four commands and save their output:")
 	w.code("get -s /controller_epoch", "get -s /controller", "get -s /migration", "get /brokers/topics/TOPIC/partitions/0/state")
 	w.para("The largest epoch in use is the maximum of these values: the LeaderEpoch that you noted before the controllers stopped, kraftControllerEpoch in /controller, kraft_controller_epoch in /migration, and controller_epoch in any partition state. %s", w.epochsThen())

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/shellquote"
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -187,9 +187,9 @@ func (w *writer) end() {
 func logsInWords(l config.Logs) string {
 	switch {
 	case len(l.Files) > 0:
-		return "`" + shellquote.Join(l.Files) + "`"
+		return cmdline.Of(l.Files).Code()
 	case len(l.Argv) > 0:
-		return "`" + shellquote.Join(l.Argv) + "`"
+		return cmdline.Of(l.Argv).Code()
 	default:
 		return "not specified in migrations.yaml"
 	}

@@ -159,7 +159,7 @@ func TestWhatAPersonTypesIsQuoted(t *testing.T) {
 		{"a quote", []string{"it's"}, `'it'\''s'`},
 		{"what a shell would run", []string{"$(reboot)", "`reboot`", "a;b", "*"}, "'$(reboot)' '`reboot`' 'a;b' '*'"},
 		{"an empty argument", []string{"a", ""}, "a ''"},
-		{"a line end stays on its line", []string{"a\nb'"}, `$'a\x0ab\''`},
+		{"a line end stays on its line", []string{"a\nb'"}, `$'a\x0ab\x27'`},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -298,9 +298,6 @@ func (n Node) formatEntry() []entry {
 	return []entry{{key: commandPrefix + "format", words: argv, list: true, note: "from the Kafka installation"}}
 }
 
-// maxCommandBytes limits the length of a command that is printed for the user to copy.
-const maxCommandBytes = 8 << 10
-
 var formatArguments = []string{"format", "--cluster-id={cluster_id}", "--release-version={metadata_version}", "--config"}
 
 // metadataDir returns the metadata log directory as the node's process sees it.
@@ -360,7 +357,7 @@ func controllers(line func(string, ...any), c Cluster, proposed []placement) {
 		}
 		if controller.Container.Name != "" {
 			line("      # %s create its container first, like a broker's:", Check)
-			line("      #   %s", sanitize.Truncate(controller.createCommand(c.controllerID(i), s.host, ports[i]), maxCommandBytes))
+			line("      #   %s", controller.createCommand(c.controllerID(i), s.host, ports[i]))
 		}
 		line("      - id: %d", c.controllerID(i))
 		if s.host == "" {

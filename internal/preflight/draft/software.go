@@ -6,8 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/sanitize"
-	"migrator/internal/base/shellquote"
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/release"
 )
@@ -79,7 +78,7 @@ func (c Cluster) controllerSoftware(line func(string, ...any), seats []placement
 	}
 	link := c.controllerLink(seats)
 	line("      # %s create this symlink on each controller host first. ZooKeeper must not run from it:", Check)
-	line("      #   %s", sanitize.Line(shellquote.Join([]string{"ln", "-sfn", n.targets()[0].dir, link})))
+	line("      #   %s", cmdline.New("ln -sfn -- %v %v", n.targets()[0].dir, link))
 	n.software(line, link, "")
 }
 

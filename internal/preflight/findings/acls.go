@@ -173,7 +173,7 @@ func checkTokensWithoutKey(l *look) {
 		if f.value("delegation.token.secret.key") == "" && f.value("delegation.token.master.key") == "" {
 			l.found(f.at("delegation.token.secret.key"), fmt.Sprintf("delegation.token.secret.key is not set, but there are %d tokens", n),
 				"Set the key that the tokens were created with on every broker. If no broker has a key, the tokens cannot be used and Kafka never removes them, so you can delete each one instead. "+
-					inShell("delete /delegation_token/tokens/TOKEN"))
+					inShell(zkCommand{verb: "delete", path: "/delegation_token/tokens/TOKEN"}))
 		}
 	}
 }

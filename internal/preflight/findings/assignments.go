@@ -79,7 +79,7 @@ func checkBrokenAssignments(l *look) {
 func (l *look) assignmentRemedy(t topic) string {
 	if znode, ok := l.servedAssignment(t.name); ok {
 		return "Do not restart a broker yet, because the next controller would load this znode. Write back the assignment that the brokers report, and start a controller election. " +
-			inShell("set "+t.path+" "+znode, "delete /controller")
+			inShell(zkCommand{"set", t.path, znode}, deleteController)
 	}
 	return l.unservedRemedy("The brokers report no valid assignment. To keep the topic's data, write the znode with the topic ID from partition.metadata and the brokers that have each partition's directory, then delete /controller. " +
 		"Otherwise, delete the topic with kafka-topics.sh. If Kafka does not know the topic, remove its znode with deleteall in zookeeper-shell.sh.")
@@ -150,7 +150,7 @@ func hasWhitespace(name string) bool { return strings.ContainsAny(name, " \t\n\v
 
 func deleteMisnamed(topic string) string {
 	fix := "Do not use kafka-topics.sh --delete, which reads the name as a pattern and can delete other topics. If the topic is not needed, mark it for deletion. " +
-		inShell("create "+znodeArgument("/admin/delete_topics/"+topic))
+		inShell(zkCommand{verb: "create", path: "/admin/delete_topics/" + topic})
 	if hasWhitespace(topic) {
 		fix += " " + spaceInTopic
 	}

@@ -74,7 +74,7 @@ func checkUnreadConfigs(l *look) {
 	for _, kind := range configKinds() {
 		for _, e := range l.entities(kind) {
 			if e.fault != "" && (kind != "users" || !e.null) {
-				l.found(e.path, e.fault, restoreConfigs+" If no configs are intended, write an empty set. "+inShell("set "+znodeArgument(e.path)+` {"version":1,"config":{}}`))
+				l.found(e.path, e.fault, restoreConfigs+" If no configs are intended, write an empty set. "+inShell(zkCommand{"set", e.path, `{"version":1,"config":{}}`}))
 			}
 		}
 	}

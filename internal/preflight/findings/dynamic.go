@@ -78,7 +78,7 @@ func checkDynamicObstacles(l *look) {
 		for _, o := range configgen.Obstacles(l.withSettings(f), configgen.EffectiveDynamic(f.node.ID, all), q) {
 			fix := o.Fix + "."
 			if o.Delete {
-				fix = o.Fix + ": " + l.alterCommand("brokers", fmt.Sprint(f.node.ID)) + " --delete-config " + o.Key
+				fix = o.Fix + ": " + l.alterCommand("brokers", fmt.Sprint(f.node.ID)).With("--delete-config %v", o.Key).String()
 			}
 			l.found(f.at(o.Key), o.Key+" "+o.Why, fix)
 		}

@@ -143,7 +143,7 @@ func checkForeignFolders(l *look) {
 			otherID = true
 			l.found(metaOf(n, d), fmt.Sprintf("cluster.id is %s, but /cluster/id is %s", d.ClusterID, id),
 				noRestartYet+"Check that zookeeper.connect has the correct ensemble and chroot. If it does and every broker has this ID, /cluster/id was recreated, so write the ID back. "+
-					inShell(`set /cluster/id {"version":"1","id":"ID"}`)+" Otherwise, the directory comes from another cluster: stop the broker, replace the directory with an empty one, and start the broker. "+beforeEmptyDisk)
+					inShell(zkCommand{"set", "/cluster/id", `{"version":"1","id":"ID"}`})+" Otherwise, the directory comes from another cluster: stop the broker, replace the directory with an empty one, and start the broker. "+beforeEmptyDisk)
 		}
 	})
 	for _, n := range l.controllerNodes() {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 )
 
@@ -64,7 +65,7 @@ func ManagerOf(n config.Node) (config.Manager, bool) {
 
 // formatManagerCommand formats a service manager command for an operator to run.
 func formatManagerCommand(m config.Manager, arguments ...string) string {
-	return strings.Join(m.Command(arguments...), " ")
+	return cmdline.Join(m.Command(arguments...))
 }
 
 // eachManaged calls check for each node whose service manager is known and responded. If remedy is

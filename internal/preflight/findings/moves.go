@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/phases/gates"
 )
 
@@ -137,7 +138,7 @@ var strayMarks = row{Row{Code: "MIG226", Severity: Warn, Copy: true, Title: "A t
 func checkStrayMarks(l *look) {
 	l.below("/admin/delete_topics", func(name string, z Znode) {
 		if _, present, ok := l.znode("/brokers/topics/" + name); ok && !present {
-			l.found("/admin/delete_topics/"+name, "the topic does not exist; the marker was created "+at(z.CreatedMs), "zookeeper-shell.sh CONNECT delete /admin/delete_topics/"+name)
+			l.found("/admin/delete_topics/"+name, "the topic does not exist; the marker was created "+at(z.CreatedMs), cmdline.New(deleteZnodeCommand+"%v", "/admin/delete_topics/"+name).String())
 		}
 	})
 }

@@ -64,8 +64,8 @@ func (l *look) removedConfig(f propertiesFile, c configdef.Change, value string)
 	case quota == "":
 		l.found(f.at(c.Key), seen, Remedy("MIG455"))
 	case !slices.ContainsFunc(l.entities("clients"), func(e entity) bool { return e.name == configdef.Default && e.values[quota] != "" }):
-		l.found(f.at(c.Key), seen, fmt.Sprintf("Set the same limit as a dynamic default, which takes effect without a restart: %s --add-config %s=%s",
-			configdef.Alter(l.bootstrap(), "clients", configdef.Default), quota, value))
+		l.found(f.at(c.Key), seen, fmt.Sprintf("Set the same limit as a dynamic default, which takes effect without a restart: %s",
+			configdef.Alter(l.bootstrap(), "clients", configdef.Default).With("--add-config %v=%v", quota, value)))
 	}
 }
 

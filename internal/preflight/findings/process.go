@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -251,7 +252,7 @@ func (l *look) missingFiles(role cluster.Role, fix string) {
 			case n.Access.IsManual() && role == cluster.Broker: // it cannot have a log command
 				l.about(n).found(n.Name()+" "+f.Path, "the file does not exist, but "+f.For+" refers to it", "Make sure that the file exists on the node, and keep a current copy in its `access.files` directory.")
 			case f.For == folderOfFile:
-				l.about(n).found(n.Name()+" "+f.Path, "the directory of the properties file does not exist", "Create it for the Kafka user, for example: install -d -o kafka -g kafka "+f.Path)
+				l.about(n).found(n.Name()+" "+f.Path, "the directory of the properties file does not exist", "Create it for the Kafka user, for example: "+cmdline.New("install -d -o kafka -g kafka -- %v", f.Path).String())
 			default:
 				l.about(n).found(n.Name()+" "+f.Path, "the file does not exist, but "+f.For+" refers to it", fix)
 			}

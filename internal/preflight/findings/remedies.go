@@ -1,8 +1,6 @@
 package findings
 
 import (
-	"strings"
-
 	"migrator/internal/kafka/monitoring"
 	"migrator/internal/phases/gates"
 )
@@ -13,11 +11,6 @@ func Remedy(code string) string { return remedies()[code] }
 
 // deleteZnodeCommand deletes the znode whose path is appended to it.
 const deleteZnodeCommand = "zookeeper-shell.sh CONNECT delete "
-
-// inShell formats an instruction to run the commands in zookeeper-shell.sh, in order.
-func inShell(commands ...string) string {
-	return "In zookeeper-shell.sh, run `" + strings.Join(commands, "`, then `") + "`."
-}
 
 func remedies() map[string]string {
 	const (

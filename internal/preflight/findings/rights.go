@@ -6,8 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/sanitize"
-	"migrator/internal/base/shellquote"
+	"migrator/internal/base/cmdline"
 	"migrator/internal/phases/gates"
 )
 
@@ -111,14 +110,14 @@ func (s stored) special(topic string) bool {
 
 // command is what gives the right.
 func (r right) command(us string, topics ...string) string {
-	resource := " --cluster"
-	if r.kind == "Topic" {
-		resource = ""
-		for _, topic := range topics {
-			resource += " --topic " + shellquote.Strict([]string{sanitize.Line(topic)})
-		}
+	command := cmdline.New("kafka-acls.sh --bootstrap-server HOST:PORT --command-config ADMIN.properties --add --allow-principal '%v' --operation %v", us, r.operation)
+	if r.kind != "Topic" {
+		return command.With("--cluster").String()
 	}
-	return fmt.Sprintf("kafka-acls.sh --bootstrap-server HOST:PORT --command-config ADMIN.properties --add --allow-principal %s --operation %s%s", shellquote.Strict([]string{us}), r.operation, resource)
+	for _, topic := range topics {
+		command = command.With("--topic '%v'", topic)
+	}
+	return command.String()
 }
 
 const maxTopicsPerCommand = 100

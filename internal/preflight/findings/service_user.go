@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
@@ -73,9 +74,9 @@ var deniedReads = row{Row{Code: "MIG397", Severity: Block, Kind: gates.Availabil
 func checkDeniedReads(l *look) {
 	l.reportDenied(func(u Use) bool { return u != Write }, func(user string, t Tried) string {
 		if t.Use == Enter {
-			return "Let " + user + " traverse the directory: run chmod o+x " + t.Path + ", or assign the directory to one of that user's groups."
+			return "Let " + user + " traverse the directory: run " + cmdline.New("chmod o+x -- %v", t.Path).Code() + ", or assign the directory to one of that user's groups."
 		}
-		return "Let " + user + " read the file: chgrp it to one of that user's groups, run chmod g+r " + t.Path + ", and allow the user to traverse the parent directories."
+		return "Let " + user + " read the file: chgrp it to one of that user's groups, run " + cmdline.New("chmod g+r -- %v", t.Path).Code() + ", and allow the user to traverse the parent directories."
 	})
 }
 
@@ -84,7 +85,7 @@ var deniedWrites = row{Row{Code: "MIG398", Severity: Warn, Title: "A node's serv
 
 func checkDeniedWrites(l *look) {
 	l.reportDenied(func(u Use) bool { return u == Write }, func(user string, t Tried) string {
-		return fmt.Sprintf("Create the directory with that user as its owner: install -d -o %s %s", user, t.Path)
+		return "Create the directory with that user as its owner: " + cmdline.New("install -d -o %v -- %v", user, t.Path).String()
 	})
 }
 

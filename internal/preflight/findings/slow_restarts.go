@@ -24,7 +24,7 @@ const (
 func checkSlowTopicConfigs(l *look) {
 	for _, t := range l.entities("topics") {
 		slow := func(key, effect string) {
-			l.found(t.path, fmt.Sprintf("%s=%d %s", key, numberOrZero(t.values[key]), effect), "Unless it is intended, remove it: "+l.alterCommand("topics", t.name)+" --delete-config "+key)
+			l.found(t.path, fmt.Sprintf("%s=%d %s", key, numberOrZero(t.values[key]), effect), "Unless it is intended, remove it: "+l.alterCommand("topics", t.name).With("--delete-config %v", key).String())
 		}
 		if n := numberOrZero(t.values["flush.messages"]); n > 0 && n <= fewRecords {
 			slow("flush.messages", "forces an fsync after nearly every batch")
@@ -56,7 +56,7 @@ func checkLoweredBrokerConfigs(l *look) {
 			}
 			if dynamic, static := numberOrZero(d.Value), numberOrZero(f.value(d.Key)); dynamic > 0 && dynamic < static {
 				l.found(f.at(d.Key), fmt.Sprintf("%s is %d in the file, but %d in %s", d.Key, static, dynamic, d.From),
-					"Unless it is intended, remove it: "+l.alterCommand("brokers", strings.TrimPrefix(d.From, "/config/brokers/"))+" --delete-config "+d.Key)
+					"Unless it is intended, remove it: "+l.alterCommand("brokers", strings.TrimPrefix(d.From, "/config/brokers/")).With("--delete-config %v", d.Key).String())
 			}
 		}
 	}

@@ -69,13 +69,13 @@ func (l *look) stateRemedy(t topic, p facts.Partition) string {
 	epoch, _ := l.s.Snapshot.ZKEpoch.Get()
 	isr, _ := json.Marshal(slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return !slices.Contains(p.Replicas, id) })) // numbers always encode
 	state := fmt.Sprintf(`{"version":1,"controller_epoch":%d,"leader":%d,"leader_epoch":%d,"isr":%s}`, epoch.Value, p.Leader, p.LeaderEpoch+1, isr)
-	var commands []string
+	var commands []zkCommand
 	for _, znode := range []string{t.path + "/partitions", fmt.Sprintf("%s/partitions/%d", t.path, p.Partition), path} {
 		if _, present, _ := l.znode(znode); !present {
-			commands = append(commands, "create "+znode)
+			commands = append(commands, zkCommand{verb: "create", path: znode})
 		}
 	}
-	return "Do not restart the controller yet, because its successor would reset the leader epoch and the ISR. " + inShell(append(commands, "set "+path+" "+state)...) +
+	return "Do not restart the controller yet, because its successor would reset the leader epoch and the ISR. " + inShell(append(commands, zkCommand{"set", path, state})...) +
 		" If the znode was ever deleted, repeat the set command until its dataVersion exceeds the highest version that the leader has logged for the partition: " +
 		"see the ISR updates in server.log, and the partition epoch or zkVersion in state-change.log. A higher version is safe. " +
 		"When every partition has its state, restart the broker that holds /controller."

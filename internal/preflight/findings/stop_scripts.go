@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
@@ -119,12 +120,12 @@ func stopRemedy(n config.Node, s Sweep, seen Machine) string {
 	if managed.Unit.KillMode == "none" {
 		lines += `KillMode=mixed\n`
 	}
-	become := ""
+	install := cmdline.New("printf %v |", lines)
 	if i := slices.IndexFunc(m.Program, func(a string) bool { return config.ManagerKind(a) == "systemd" }); i > 0 {
-		become = strings.Join(m.Program[:i], " ") + " "
+		install = install.Args(m.Program[:i]...)
 	}
-	return fmt.Sprintf("Remove ExecStop from the unit, so that systemd stops only the unit's own process. On its host: printf '%s' | %sinstall -D -m 644 /dev/stdin /etc/systemd/system/%s.d/own-stop.conf && %s",
-		lines, become, unit, formatManagerCommand(m, "daemon-reload"))
+	install = install.With("install -D -m 644 /dev/stdin /etc/systemd/system/%v.d/own-stop.conf &&", unit)
+	return "Remove ExecStop from the unit, so that systemd stops only the unit's own process. On its host: " + install.Args(m.Command("daemon-reload")...).String()
 }
 
 var stopMissesNode = row{Row{Code: "MIG396", Severity: Block, Kind: gates.Availability, Start: true, Title: "A stop command does not find a ZooKeeper-mode broker.",

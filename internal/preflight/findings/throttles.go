@@ -32,7 +32,7 @@ func checkLeftoverThrottles(l *look) {
 			}
 		}
 		if len(keys) > 0 {
-			l.found(broker.path, strings.Join(seen, "; "), "Unless the throttle is intended, remove it when no reassignment needs it: "+l.alterCommand("brokers", broker.name)+" --delete-config "+strings.Join(keys, ","))
+			l.found(broker.path, strings.Join(seen, "; "), "Unless the throttle is intended, remove it when no reassignment needs it: "+l.alterCommand("brokers", broker.name).With("--delete-config %v", strings.Join(keys, ",")).String())
 		}
 	}
 }

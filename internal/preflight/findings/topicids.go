@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
@@ -31,7 +32,7 @@ func checkTopicsWithoutID(l *look) {
 		case lost:
 			l.lostIDs, l.breaksRestart = append(l.lostIDs, all), true
 			l.found(t.path, fmt.Sprintf("the brokers use the topic ID %s, but the znode has %s", id, orNone(t.id)),
-				"Do not restart a broker. Run `migrator migration repair "+l.s.Migration.Name+"`, which writes this ID back. Then stop using tools that write to ZooKeeper directly (--zookeeper).")
+				"Do not restart a broker. Run "+cmdline.For(l.s.Migration.Name, "migrator migration repair").Code()+", which writes this ID back. Then stop using tools that write to ZooKeeper directly (--zookeeper).")
 		case t.id == "" && len(all.InUse()) > 1:
 			l.found(t.path, "no topic_id, and the brokers use different IDs: "+some(all.InUse()),
 				"Do not restart the controller. Find the replicas whose partition.metadata differs from that of the in-sync replicas, and reassign the partitions away from them. Then run preflight again.")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/configdef"
@@ -46,7 +47,7 @@ func (l *look) valueRemedy(e entity, s configdef.Setting, value string) string {
 
 // alterCommand returns the start of a command that changes the configs of one entity or the
 // defaults for all.
-func (l *look) alterCommand(kind, name string) string {
+func (l *look) alterCommand(kind, name string) cmdline.Command {
 	return configdef.Alter(l.bootstrap(), kind, name)
 }
 

@@ -138,7 +138,7 @@ func checkNoEpoch(l *look) {
 	fix := func(verb string) string {
 		return "Do not restart a broker yet, because the next controller needs an epoch above the one that the brokers know. " +
 			`EPOCH is the highest number after "Epoch incremented to" in any broker's controller.log; a higher number is safe. ` +
-			inShell(verb+" "+path+" EPOCH", "delete /controller") + " If /controller does not exist, restart one broker instead of deleting it. Then find out what changed the znode."
+			inShell(zkCommand{verb, path, "EPOCH"}, deleteController) + " If /controller does not exist, restart one broker instead of deleting it. Then find out what changed the znode."
 	}
 	z, present, ok := l.znode(path)
 	switch {
@@ -177,7 +177,7 @@ func checkBrokenProducerIDs(l *look) {
 	// every ID in use, also after an earlier repair.
 	first := max(z.ModifiedMs, 1e12) * 1000
 	block := fmt.Sprintf(`{"version":1,"broker":0,"block_start":"%d","block_end":"%d"}`, first, first+999)
-	l.found(path, fault, "Do not restore the znode from a backup, because a producer ID must never be assigned twice. Write a block above every ID in use. "+inShell("set "+path+" "+block))
+	l.found(path, fault, "Do not restore the znode from a backup, because a producer ID must never be assigned twice. Write a block above every ID in use. "+inShell(zkCommand{"set", path, block}))
 }
 
 func wholeNumber(text *string) bool {

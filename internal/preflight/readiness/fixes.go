@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/preflight"
 	"migrator/internal/preflight/findings"
 )
@@ -52,7 +53,7 @@ func (c Cluster) toFix() []preflight.Cause {
 	if c.Error == "" {
 		return c.Causes
 	}
-	return []preflight.Cause{{ID: "not-checked", Headline: "The checks could not run.", Evidence: c.Error, Action: "Run `migrator preflight " + c.Name + "`."}}
+	return []preflight.Cause{{ID: "not-checked", Headline: "The checks could not run.", Evidence: c.Error, Action: "Run " + cmdline.For(c.Name, "migrator preflight").Code() + "."}}
 }
 
 func addOccurrence(list []Fix, blocks bool, o Occurrence) []Fix {

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
@@ -74,8 +75,8 @@ func InspectHosts(ctx context.Context, c *draft.Cluster, login *config.SSH) erro
 		return nil
 	}
 	if unknown := hostsWithUnknownKeys(results); len(unknown) > 0 {
-		return fmt.Errorf("the SSH host keys of %s are unknown, so no command was sent and no file was written. Fetch the keys, compare each with the output of ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub on the host's console, and run init again: ssh-keyscan %s >> ~/.ssh/known_hosts",
-			strings.Join(unknown, ", "), strings.Join(unknown, " "))
+		return fmt.Errorf("the SSH host keys of %s are unknown, so no command was sent and no file was written. Fetch the keys, compare each with the output of ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub on the host's console, and run init again: %s",
+			strings.Join(unknown, ", "), cmdline.New("ssh-keyscan").Args(unknown...).With(">> ~/.ssh/known_hosts"))
 	}
 	return fmt.Errorf("no file was written, because no broker could be inspected over SSH:\n%sCorrect --ssh and --key, or omit them and complete the file manually", Unseen(*c))
 }

@@ -12,6 +12,8 @@ import (
 	"os/user"
 	"path/filepath"
 	"strings"
+
+	"migrator/internal/base/cmdline"
 )
 
 // DefaultVersion is the Kafka version of a cluster that asks for none.
@@ -54,7 +56,7 @@ func FindJars(version string) (Jars, error) {
 		if !errors.Is(err, fs.ErrNotExist) {
 			return Jars{}, fmt.Errorf("locate the JARs of Kafka %s: %w", version, err)
 		}
-		return Jars{}, fmt.Errorf("Kafka %s in %s: %w; `migrator rehearse --kafka %s` downloads them", version, home, ErrNoJars, version)
+		return Jars{}, fmt.Errorf("Kafka %s in %s: %w; %s downloads them", version, home, ErrNoJars, cmdline.New("migrator rehearse --kafka %v", version).Code())
 	}
 	return Jars{Version: version, Home: home}, nil
 }

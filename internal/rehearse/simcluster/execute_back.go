@@ -145,7 +145,7 @@ func (l *Life) revertZnodes(ctx context.Context, t execute.Task) (execute.Result
 			return errNoZooKeeper
 		}
 		if m := c.zk.migrationView(); c.zk.holderView().KRaft() && m.Offset != nil {
-			if err := t.CheckCompared(*m.Offset); err != nil {
+			if err := t.CheckCompared(c.cfg.Name, *m.Offset); err != nil {
 				return err
 			}
 		}

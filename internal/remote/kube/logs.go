@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 )
 
@@ -101,7 +102,7 @@ func (n *Node) awaitExit(ctx context.Context, id string) error {
 func (n *Node) LastOutput(ctx context.Context, running bool) (source, text string, err error) {
 	if running {
 		text, err = n.lastLines(ctx, n.Container, "&sinceSeconds=60")
-		return "`kubectl logs " + n.Name + " -c " + n.Container + "`", text, err
+		return cmdline.New("kubectl logs %v -c %v", n.Name, n.Container).Code(), text, err
 	}
 	p, err := n.pod(ctx)
 	if err != nil {
@@ -114,14 +115,14 @@ func (n *Node) LastOutput(ctx context.Context, running bool) (source, text strin
 			s = first
 		}
 	}
-	source = "`kubectl logs " + n.Name + " -c " + cmp.Or(s.Name, n.Container)
+	command := cmdline.New("kubectl logs %v -c %v", n.Name, cmp.Or(s.Name, n.Container))
 	end := s.State.Terminated
 	// A container in a crash loop is waiting, or has only just been started again.
 	previous := end == nil && s.LastState.Terminated != nil
 	if previous {
-		source, end = source+" --previous", s.LastState.Terminated
+		command, end = command.With("--previous"), s.LastState.Terminated
 	}
-	if source += "`"; end != nil {
+	if source = command.Code(); end != nil {
 		source += fmt.Sprintf(" (exit code %d)", end.ExitCode)
 	}
 	text, err = n.lastLines(ctx, cmp.Or(s.Name, n.Container), fmt.Sprint("&previous=", previous))

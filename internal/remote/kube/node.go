@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 )
@@ -86,7 +87,7 @@ func (n *Node) await(ctx context.Context, what string, done func(pod) (bool, err
 			return err
 		}
 		if err := sleep.For(ctx, pollInterval); err != nil {
-			return fmt.Errorf("wait for %s (see `kubectl describe pod -n %s %s`): %w", what, n.Namespace, n.Name, err)
+			return fmt.Errorf("wait for %s (see %s): %w", what, cmdline.New("kubectl describe pod -n %v %v", n.Namespace, n.Name).Code(), err)
 		}
 	}
 }
@@ -146,7 +147,7 @@ func (n *Node) ExecContainer(ctx context.Context) (name string, err error) {
 			}
 		}
 		if sleep.For(limited, pollInterval) != nil {
-			return "", fmt.Errorf("the pod %s is %w: it has no running container (see `kubectl describe pod -n %s %s`)", n.Name, ErrUnavailable, n.Namespace, n.Name)
+			return "", fmt.Errorf("the pod %s is %w: it has no running container (see %s)", n.Name, ErrUnavailable, cmdline.New("kubectl describe pod -n %v %v", n.Namespace, n.Name).Code())
 		}
 	}
 }

@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/panics"
-	"migrator/internal/base/shellquote"
 	"migrator/internal/base/slashpath"
 	"migrator/internal/config"
 )
@@ -210,5 +210,5 @@ func (n *Node) chartFile(ctx context.Context, w workload) (string, error) {
 
 // Command is how an operator runs one of the commands that this package performs.
 func (n *Node) Command(verb string) string {
-	return config.Access{Kind: config.Kubernetes, Pod: n.Pod}.Typed([]string{verb}, shellquote.Join)
+	return config.Access{Kind: config.Kubernetes, Pod: n.Pod}.Typed([]string{verb}, cmdline.Join)
 }

@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/base/shellquote"
 	"migrator/internal/config"
 	"migrator/internal/remote"
 )
@@ -112,7 +112,7 @@ func (r relatives) onStop() (servers, services []Hazard) {
 			servers = append(servers, Hazard{r.describe("stopping %s also stops %s", u), removeDependency(u, r.own)})
 		case !u.isAmong(r.named) && !u.isAmong(r.started):
 			services = append(services, Hazard{r.describe("stopping %s also stops %s, which would stay down", u),
-				fmt.Sprintf("If they should stop and start together, run `systemctl add-wants %s %s`. Otherwise, separate them. %s", r.own.argument(), u.argument(), removeDependency(u, r.own))})
+				fmt.Sprintf("If they should stop and start together, run %s. Otherwise, separate them. %s", cmdline.New("systemctl add-wants -- '%v' '%v'", r.own.id(), u.id()).Code(), removeDependency(u, r.own))})
 		}
 	}
 	return servers, services
@@ -155,9 +155,7 @@ func (r relatives) describe(format string, other unit) string {
 	return fmt.Sprintf(format, sanitize.Line(r.own.id()), sanitize.Line(other.id()))
 }
 
-func (u unit) argument() string { return shellquote.Strict([]string{sanitize.Line(u.id())}) }
-
 func removeDependency(from, on unit) string {
-	return fmt.Sprintf("Run `systemctl edit --full %s`, which restarts nothing, and remove %s, or the unit that leads to it, from Requires=, Requisite=, BindsTo=, PartOf= and Wants=. "+
-		"A drop-in cannot remove a dependency. If a drop-in or a .wants or .requires link adds it, remove it there and run `systemctl daemon-reload`. If %[2]s must start at boot, make sure that it is enabled.", from.argument(), sanitize.Line(on.id()))
+	return fmt.Sprintf("Run %s, which restarts nothing, and remove %s, or the unit that leads to it, from Requires=, Requisite=, BindsTo=, PartOf= and Wants=. "+
+		"A drop-in cannot remove a dependency. If a drop-in or a .wants or .requires link adds it, remove it there and run `systemctl daemon-reload`. If %[2]s must start at boot, make sure that it is enabled.", cmdline.New("systemctl edit --full -- '%v'", from.id()).Code(), sanitize.Line(on.id()))
 }

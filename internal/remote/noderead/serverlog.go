@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
@@ -88,8 +89,8 @@ func managerLog(ctx context.Context, host remote.Node, n config.Node, running bo
 	}
 	res, err := host.Run(ctx, argv)
 	if err != nil || res.Exit != 0 {
-		return ServerLog{}, fmt.Errorf("`%s` failed", strings.Join(argv, " "))
+		return ServerLog{}, fmt.Errorf("%s failed", cmdline.Of(argv).Code())
 	}
 	// Standard error has no times, so it comes first and counts only if Kafka logged nothing itself.
-	return ServerLog{Source: "`" + strings.Join(argv, " ") + "`" + ended, Text: sanitize.WithoutColors(res.Stderr + "\n" + res.Stdout), Running: running}, nil
+	return ServerLog{Source: cmdline.Of(argv).Code() + ended, Text: sanitize.WithoutColors(res.Stderr + "\n" + res.Stdout), Running: running}, nil
 }

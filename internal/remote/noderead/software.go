@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
@@ -28,7 +29,7 @@ func Software(ctx context.Context, host remote.Node, s config.Software) (facts.P
 			return out, err
 		}
 		if res.Exit != 0 {
-			out.Missing = sanitize.Line(fmt.Sprintf("`%s` exits with code %d", strings.Join(argv, " "), res.Exit))
+			out.Missing = sanitize.Line(fmt.Sprintf("%s exits with code %d", cmdline.Of(argv).Code(), res.Exit))
 			break
 		}
 	}

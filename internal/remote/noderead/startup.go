@@ -12,9 +12,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/base/shellquote"
 	"migrator/internal/config"
 	"migrator/internal/remote"
 )
@@ -138,7 +138,7 @@ func (s *startupScan) checkOwners(ctx context.Context, dir string) error {
 	for _, name := range slices.Concat(entries, files) {
 		if top, _, _ := strings.Cut(name, "/"); isPartition(top) || top == ".lock" {
 			s.report(path.Join(dir, name), "it belongs to another user, and the broker cannot open it",
-				"Run `"+shellquote.Strict([]string{"chown", "-R", uid, sanitize.Cause(path.Join(dir, top))})+"` as root. The broker can keep running meanwhile.")
+				"Run "+cmdline.New("chown -R -- %v %v", uid, path.Join(dir, top)).Code()+" as root. The broker can keep running meanwhile.")
 		}
 	}
 	return cmp.Or(errEntries, errFiles)

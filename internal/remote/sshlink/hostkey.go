@@ -12,6 +12,8 @@ import (
 	"github.com/skeema/knownhosts"
 	"golang.org/x/crypto/ssh"
 	xknownhosts "golang.org/x/crypto/ssh/knownhosts"
+
+	"migrator/internal/base/cmdline"
 )
 
 // HostKeyError is a host that could not prove to be the one known. Nothing was
@@ -148,32 +150,33 @@ func (h hostKeys) refusal(key ssh.PublicKey, want []xknownhosts.KnownKey) error 
 	for _, w := range want {
 		e.Known = append(e.Known, fmt.Sprintf("%s:%d has %s", w.Filename, w.Line, shown(w.Key)))
 	}
-	compare := fmt.Sprintf("Compare it with the output of ssh-keygen -lf /etc/ssh/ssh_host_%s_key.pub on the host's console. Only if they match, run: ", short(key.Type()))
+	compare := fmt.Sprintf("Compare it with the output of %s on the host's console. Only if they match, run: ", cmdline.New("ssh-keygen -lf /etc/ssh/ssh_host_%v_key.pub", short(key.Type())))
 	if len(want) == 0 {
 		e.text = fmt.Sprintf("the SSH host key is unknown: the host offers %s, and %s has no entry for %s%s. %s%s", e.Offered, strings.Join(h.names, ", "), h.name(), encodingHint(h.names), compare, h.scan(key))
 		return e
 	}
-	e.text = fmt.Sprintf("the SSH host key has changed: the host offers %s, but %s. No command was sent. The host was reinstalled, or a different host is responding. %sssh-keygen -R '%s' -f %s; %s",
-		e.Offered, strings.Join(e.Known, ", "), compare, h.name(), want[0].Filename, h.scan(key))
+	e.text = fmt.Sprintf("the SSH host key has changed: the host offers %s, but %s. No command was sent. The host was reinstalled, or a different host is responding. %s%s; %s",
+		e.Offered, strings.Join(e.Known, ", "), compare, cmdline.New("ssh-keygen -R '%v' -f %v", h.name(), want[0].Filename), h.scan(key))
 	return e
 }
 
 // scan is the command that fetches a host's key into known_hosts, under the name
 // that it is looked for.
 func (h hostKeys) scan(key ssh.PublicKey) string {
-	line := fmt.Sprintf("ssh-keyscan -t %s -p %s %s", short(key.Type()), h.login.port, h.login.host)
+	line := cmdline.New("ssh-keyscan -t %v -p %v -- %v", short(key.Type()), h.login.port, h.login.host)
 	if h.login.jump != nil {
-		line = fmt.Sprintf("ssh %s %s", h.login.jump.Host, line)
+		line = cmdline.New("ssh -- %v", h.login.jump.Host).Args(line.Words()...)
 	}
 	if h.login.alias != "" {
-		line += fmt.Sprintf(" | sed 's/^[^# ][^ ]*/%s/'", h.login.alias)
+		replacement := strings.NewReplacer(`\`, `\\`, "/", `\/`, "&", `\&`).Replace(h.login.alias)
+		line = line.With("| sed %v", "s/^[^# ][^ ]*/"+replacement+"/")
 	}
 	for _, f := range h.login.knownHosts {
 		if f != "none" && f != os.DevNull {
-			return line + " >> " + f
+			return line.With(">> %v", f).String()
 		}
 	}
-	return line + " >> FILE, and set access.known_hosts to that file, because ssh_config specifies " + os.DevNull + ", which stores nothing"
+	return line.String() + " >> FILE, and set access.known_hosts to that file, because ssh_config specifies " + os.DevNull + ", which stores nothing"
 }
 
 // name is how known_hosts writes the host.

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/textfile"
 )
 
@@ -47,7 +48,7 @@ func noKey(path string, data []byte, cause error) error {
 	case block != nil && block.Type == "CERTIFICATE":
 		reason = "it is a TLS certificate: specify an SSH private key"
 	case block != nil && block.Type == "ENCRYPTED PRIVATE KEY":
-		reason = fmt.Sprintf("it is an encrypted PKCS#8 key: convert it to an OpenSSH key with: ssh-keygen -p -f %s", path)
+		reason = "it is an encrypted PKCS#8 key: convert it to an OpenSSH key with: " + cmdline.New("ssh-keygen -p -f %v", path).String()
 	case block == nil && strings.Contains(text, "PRIVATE KEY-----"):
 		reason = "it looks like a private key whose lines were joined, indented or truncated: copy the file itself instead of pasting its text"
 	default:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/plan"
 )
@@ -68,7 +69,7 @@ func eventsIn(s status.Status) (all []event, known bool) {
 	}
 	if c := s.Canceled; c != nil {
 		all = append(all, event{kind: ApprovalCanceled, cause: c.At.UTC().Format(time.RFC3339Nano), headline: "The approved plan " + c.Plan + " will not start.",
-			reason: c.Text(), action: c.Action + " To approve: migrator advance " + s.Name})
+			reason: c.Text(), action: c.Action + " To approve: " + cmdline.For(s.Name, "migrator advance").String()})
 	}
 	// A pending approval replaces every request to the operator except a manual action.
 	manual := slices.ContainsFunc(s.Manual, func(e status.Errand) bool { return e.Now })
@@ -78,7 +79,7 @@ func eventsIn(s status.Status) (all []event, known bool) {
 		all = append(all, request)
 	}
 	if k := s.Soak; k != nil && k.RestartedBecause != nil && k.ElapsedSeconds < soakResetWindow(k.RequiredSeconds) {
-		all = append(all, event{kind: SoakRestarted, cause: k.ResetBy.Gate, headline: soakResetHeadline, reason: k.ResetBy.String(), action: "Check the history for the cause: migrator migration history " + s.Name, suppressed: outage})
+		all = append(all, event{kind: SoakRestarted, cause: k.ResetBy.Gate, headline: soakResetHeadline, reason: k.ResetBy.String(), action: "Check the history for the cause: " + cmdline.For(s.Name, "migrator migration history").String(), suppressed: outage})
 	}
 	temporary := s.Revert.Problem != "" || s.Revert.Availability == status.RevertOnHold || s.Revert.Availability == status.RevertInProgress
 	if open, known := s.WayBackOpen(); known && !open && !temporary && s.Phase.Index() > 0 { // a revert is not needed before the first restart
@@ -133,7 +134,7 @@ func approvalEvent(s status.Status) event {
 		subject = "revert to " + plan.Goal(a.Plan, a.Phase)
 	}
 	return event{kind: ApprovalPending, cause: a.Digest + " " + a.Given[0].At.UTC().Format(time.RFC3339Nano),
-		headline: "The " + subject + " needs a second approval.", reason: a.Text(), action: "Review it, then approve it: " + a.Command(s.Name)}
+		headline: "The " + subject + " needs a second approval.", reason: a.Text(), action: "Review it, then approve it: " + a.Command(s.Name).String()}
 }
 
 // blockedCause identifies one occurrence of a block, so that a failed retry sends a new

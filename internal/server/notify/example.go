@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
 )
@@ -78,19 +79,19 @@ func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Mes
 		condition(status.NodeDown, "Broker 2 is down.", "migrator did not stop it.", "Start broker 2.", 2)
 	case ApprovalPending:
 		s.Story = status.Story{State: status.StoryYourTurn, Headline: "A revert needs a second approval.", Why: "One of two approvals has been given.", ToDo: "Review the revert, then approve it.",
-			Act: &status.Act{Verb: "revert", Label: "Approve", CLI: "migrator revert " + m.Name}}
+			Act: &status.Act{Verb: "revert", Label: "Approve", CLI: cmdline.For(m.Name, "migrator revert").String()}}
 	case ApprovalCanceled:
-		n.headline, n.reason, n.action = "The scheduled plan load will not start.", "the plan has changed since it was approved", "Review the plan, then approve it again: migrator advance "+m.Name
+		n.headline, n.reason, n.action = "The scheduled plan load will not start.", "the plan has changed since it was approved", "Review the plan, then approve it again: "+cmdline.For(m.Name, "migrator advance").String()
 	case YourTurn:
 		s.Story = status.Story{State: status.StoryYourTurn, Headline: "Ready to migrate the metadata to KRaft: 3 broker restarts, about 30 s.", Why: "all gates pass", ToDo: "Review the plan, then approve it.",
-			Act: &status.Act{Verb: "advance", Label: "Approve", CLI: "migrator advance " + m.Name}}
+			Act: &status.Act{Verb: "advance", Label: "Approve", CLI: cmdline.For(m.Name, "migrator advance").String()}}
 	case Stopped:
 		s.Story = status.Story{State: status.StoryStopped, Headline: "Broker 2 exited after it was started.", Why: "No space left on device", ToDo: "Free disk space on the broker.",
-			Act: &status.Act{Verb: "retry", Label: "Retry", CLI: "migrator retry " + m.Name}}
+			Act: &status.Act{Verb: "retry", Label: "Retry", CLI: cmdline.For(m.Name, "migrator retry").String()}}
 	case Finished:
 		s.Story = status.Story{State: status.StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper and keep the evidence report."}
 	case SoakRestarted:
-		n.headline, n.reason, n.action = soakResetHeadline, "broker 1 restarted unexpectedly", "Check the history for the cause: migrator migration history "+m.Name
+		n.headline, n.reason, n.action = soakResetHeadline, "broker 1 restarted unexpectedly", "Check the history for the cause: "+cmdline.For(m.Name, "migrator migration history").String()
 	case WayBackClosed:
 		n.headline, n.reason = revertClosedHeadline, "the migration is past the point of no return"
 	}

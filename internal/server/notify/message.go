@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
@@ -112,7 +113,7 @@ func (m Message) text() string {
 		line("now", m.Story.Headline)
 	}
 	if m.Story.More > 0 {
-		fmt.Fprintf(&b, "and %d more: migrator status %s --all\n", m.Story.More, m.Migration)
+		fmt.Fprintf(&b, "and %d more: %s\n", m.Story.More, cmdline.For(m.Migration, "migrator status --all"))
 	}
 	if m.Page != nil {
 		line("dashboard", *m.Page)

@@ -74,7 +74,7 @@ func pagerDutyEventOf(m Message, key config.Secret) pagerDutyEvent {
 		Timestamp: m.Time,
 		Component: "kafka",
 		Class:     string(m.Kind),
-		Details:   pagerDutyDetails{Cause: sanitize.Line(m.Why), Action: sanitize.Line(m.ToDo)},
+		Details:   pagerDutyDetails{Cause: sanitize.Line(m.Why), Action: sanitize.Brief(m.ToDo, sanitize.MaxLineBytes)},
 	}
 	for _, c := range m.Conditions {
 		event.Payload.Details.Conditions = append(event.Payload.Details.Conditions, string(c.ID)+": "+sanitize.Line(c.Headline))

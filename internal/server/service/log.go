@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
@@ -30,7 +30,7 @@ func (s *Service) Log(ctx context.Context, name string, id int32, maxLines int) 
 	if len(n.Logs.Files) == 0 {
 		reason := n.Name() + " has no log files in migrations.yaml"
 		if len(n.Logs.Argv) > 0 {
-			reason += "; its log is read with the command: " + strings.Join(n.Logs.Argv, " ")
+			reason += "; its log is read with the command: " + cmdline.Join(n.Logs.Argv)
 		}
 		return nil, &LogError{reason}
 	}
