@@ -32,7 +32,14 @@ func (h Health) ToDo(clusterArg string, m config.Migration) []string {
 	if h.Superseded {
 		return []string{"Do not start or recover these controllers: " + SupersededReason + ".", "Complete the rollback with `migrator revert --to initial`."}
 	}
-	switch h.Verdict {
+	if len(h.voters(isPlanned)) > 0 {
+		return a.adviseAroundPlannedStops()
+	}
+	return a.advise()
+}
+
+func (a adviser) advise() []string {
+	switch h := a.Health; h.Verdict {
 	case Healthy:
 		if h.CanBeDynamic && len(h.Blockers) == 0 {
 			return []string{"No action is needed. To replace controllers without restarts in the future, run " + a.command("rejoin", "--dynamic") + "."}
@@ -60,6 +67,9 @@ func (h Health) ToDo(clusterArg string, m config.Migration) []string {
 }
 
 func (a adviser) command(verb string, flags ...string) string {
+	if verb == "status" && a.ByService { // with --config, it would need access to the nodes
+		a.clusterArg = a.cluster.Name
+	}
 	text := "`" + strings.Join(append([]string{"migrator quorum", verb, cmp.Or(a.clusterArg, "NAME")}, flags...), " ") + "`"
 	if a.clusterArg == "" {
 		text += " (it needs a migrations.yaml: `migrator quorum --help` shows a short one)"
@@ -253,7 +263,9 @@ func (c Controller) State() string {
 	text := map[Reach]string{Silent: "no connection", Refused: "connection refused", Hung: "accepts connections but does not respond",
 		Denied: "the DescribeQuorum request failed", Answers: "responds, is not the leader", Unasked: "not queried"}[c.Reach]
 	switch {
-	case c.Answer.IsLeader:
+	case c.Planned:
+		return "out of the quorum, as planned"
+	case c.Leads || c.Answer.IsLeader:
 		text = "leader"
 	case c.Alive && c.Lag != nil && c.Reach == Answers:
 		text = fmt.Sprintf("follows, lag %d", *c.Lag)

@@ -62,6 +62,10 @@ type Controller struct {
 	// AddressProblem explains why that address is unusable.
 	Advertised     string `json:"advertised,omitempty"`
 	AddressProblem string `json:"address_problem,omitempty"`
+	// Leads is Answer.IsLeader, for a reader of the JSON.
+	Leads bool `json:"leads,omitempty"`
+	// Planned is set if a migration has stopped the controller, or has not set it up yet.
+	Planned bool `json:"planned,omitempty"`
 
 	Answer facts.Quorum `json:"-"`
 	// Former marks a controller that was discovered from the cluster rather than configured. It is
@@ -97,6 +101,7 @@ type Observation struct {
 	// CanBeDynamic is set if the quorum is static and its Kafka version and metadata version allow
 	// conversion to a dynamic quorum.
 	CanBeDynamic bool
+	Unused       bool // see Unused
 }
 
 // Leaders returns the controllers that claim to be the leader, highest epoch first.
@@ -192,6 +197,8 @@ type Health struct {
 	Witnesses []int32 `json:"witnesses,omitempty"`
 	// Superseded is set if a ZooKeeper-mode broker has taken over from this quorum.
 	Superseded bool `json:"superseded,omitempty"`
+	// ByService is set if the service ran the check.
+	ByService bool `json:"by_service,omitempty"`
 
 	blockers []Blocker
 }
@@ -201,7 +208,7 @@ type Health struct {
 func Judge(o Observation) Health {
 	h := Health{Kind: o.Kind, CanBeDynamic: o.CanBeDynamic, Controllers: slices.Clone(o.Controllers), Blockers: BlockerTexts(o.Blockers), blockers: o.Blockers, Brokers: o.Brokers, Witnesses: o.Witnesses}
 	for i, c := range h.Controllers {
-		h.Controllers[i].Alive = c.Voter && c.Reach == Answers
+		h.Controllers[i].Alive, h.Controllers[i].Leads = c.Voter && c.Reach == Answers, c.Answer.IsLeader
 	}
 	leaders := o.Leaders()
 	if len(leaders) > 0 {
@@ -224,7 +231,7 @@ func Judge(o Observation) Health {
 	case len(o.Witnesses) > 0:
 		h.Conclude(Unknown, fmt.Sprintf("No working leader is reachable from this host, but broker %d still receives new metadata, so the quorum is committing.", o.Witnesses[0]))
 	default:
-		h.classifyStalled(o.Stalled)
+		h.classifyStalled(o.Stalled, o.describeImpact())
 	}
 	return h
 }
@@ -290,8 +297,7 @@ func (h *Health) classifyWorking() {
 }
 
 // classifyStalled sets the verdict for a quorum that is not committing.
-func (h *Health) classifyStalled(brokersStalled bool) {
-	const impact = "Producers and consumers keep working with the current partition leaders, but leader elections and metadata changes have stopped."
+func (h *Health) classifyStalled(brokersStalled bool, impact string) {
 	lost := h.voters(isGone)
 	unproven := h.voters(func(c Controller) bool { return isGone(c) && c.Disk != HasLog })
 	withoutLog := h.voters(func(c Controller) bool { return isGone(c) && c.Disk == NoLog })

@@ -39,7 +39,8 @@ func (p Pulse) Judge(s facts.Snapshot, controllers []cluster.Node) Summary {
 
 // Health is like Judge, but includes the state of each controller.
 func (p Pulse) Health(s facts.Snapshot, controllers []cluster.Node) Health {
-	o := Observation{Moves: !p.advancedAt.IsZero() && s.Begun.Sub(p.advancedAt) < Patience, Before: p.before}
+	holder, _ := s.Holder.Get()
+	o := Observation{Moves: !p.advancedAt.IsZero() && s.Begun.Sub(p.advancedAt) < Patience, Before: p.before, Unused: Unused("", holder)}
 	for _, n := range controllers {
 		c := Controller{ID: n.ID, Address: configgen.HostPort(n), Rack: n.Rack, Voter: true, Reach: Silent}
 		running, known := s.Running[n.ID].Get()

@@ -2,10 +2,10 @@ package quorum
 
 import "time"
 
-// Report is the service's latest check of a cluster that has no migration.
+// Report is a check of a quorum, with its advice.
 type Report struct {
-	Name   string
-	At     time.Time // zero before the first check has finished
-	Health Health
-	ToDo   []string
+	Name string    `json:"name,omitempty"`
+	At   time.Time `json:"at"` // zero before the service's first check has finished
+	Health
+	ToDo []string `json:"to_do"`
 }

@@ -46,6 +46,9 @@ const (
 
 // Reader observes one quorum. It is not safe for concurrent use.
 type Reader struct {
+	// Phase is that of the cluster's migration, if the caller knows it.
+	Phase cluster.Phase
+
 	cluster   config.Migration
 	known     []quorum.Controller
 	hostCache hostCache

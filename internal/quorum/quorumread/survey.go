@@ -49,7 +49,7 @@ func (r *Reader) Health(ctx context.Context) (quorum.Health, error) {
 	h := quorum.Judge(o)
 	if err != nil || len(r.cluster.Nodes) == 0 || h.Alive == h.Configured && !mayBeWiped(o) {
 		r.hostCache = hostCache{}
-		return h, cmp.Or(err, ctx.Err())
+		return r.judge(ctx, o), cmp.Or(err, ctx.Err())
 	}
 	s := recovery.Survey{Observation: o, Machines: r.readSuspectHosts(ctx, h, mayBeWiped(o))}
 	if !h.Verdict.Commits() {
@@ -57,9 +57,19 @@ func (r *Reader) Health(ctx context.Context) (quorum.Health, error) {
 			return h, err
 		}
 	}
-	h = quorum.Judge(s.WithoutUnreplayable().Assessed())
-	h.Superseded = !h.Verdict.Commits() && r.superseded(ctx, h.Verdict == quorum.Stopped)
-	return h, ctx.Err()
+	return r.judge(ctx, s.WithoutUnreplayable().Assessed()), ctx.Err()
+}
+
+// judge asks ZooKeeper whether the brokers depend on a quorum that does not commit.
+func (r *Reader) judge(ctx context.Context, o quorum.Observation) quorum.Health {
+	if h := quorum.Judge(o); h.Verdict.Commits() || len(r.cluster.Nodes) == 0 {
+		return h
+	}
+	zk := r.readZooKeeper(ctx)
+	o.Unused = quorum.Unused(r.Phase, zk.holder)
+	h := quorum.Judge(o)
+	h.Superseded = zk.superseded(h.Verdict == quorum.Stopped)
+	return h
 }
 
 // observeWithBrokers starts again if the leader changes while the brokers are checked.
@@ -184,7 +194,7 @@ func (r *Reader) Survey(ctx context.Context) (recovery.Survey, error) {
 	recovery.ExcludeWiped(s.Machines)
 	s = s.WithoutUnreplayable()
 	if len(o.Leaders()) == 0 {
-		if r.superseded(ctx, false) {
+		if r.readZooKeeper(ctx).superseded(false) {
 			return s, fmt.Errorf("%s: run `migrator revert --to initial` instead", quorum.SupersededReason)
 		}
 		s.Floors = r.readFloors(ctx)
