@@ -22,13 +22,13 @@ const (
 
 // Chart is one time series with its labels.
 type Chart struct {
-	ID, Title, Note, Empty string
-	Sign, Summary          string // the status icon and a one-line result
-	Curve                  string // SVG path data
-	Grid                   []Level
-	Limit                  *Level
-	From, Middle, Until    string
-	Rows                   []Row
+	ID, Title, Note     string
+	Sign, Summary       string // the status icon and a one-line result
+	Curve               string // SVG path data
+	Grid                []Level
+	Limit               *Level
+	From, Middle, Until string
+	Rows                []Row
 }
 
 // Level is a labeled horizontal line. Y is measured from the top of the chart.
@@ -75,11 +75,10 @@ func (a axis) label(fraction float64) string {
 
 func (t chartSpec) chart(c series.Curves, a axis) Chart {
 	s := c.Of(t.name)
-	out := Chart{ID: string(t.name), Title: t.title, Note: t.note, Empty: t.empty}
+	out := Chart{ID: string(t.name), Title: t.title, Note: t.note}
 	if s.Worst == nil {
 		return out
 	}
-	out.Empty = ""
 	out.Sign, out.Summary = t.summary(s)
 	top := s.Worst.Value
 	if s.Limit != nil {

@@ -13,7 +13,6 @@ type chartSpec struct {
 	name        series.Name
 	title       string
 	note        string // explains the metric to an operator
-	empty       string // shown if there is no data
 	format      func(float64) string
 	formatShort func(float64) string // for axis labels
 }
@@ -21,14 +20,13 @@ type chartSpec struct {
 // chartSpecs returns the charts of the Soak page in order. The last one is shown with the parity
 // gate.
 func chartSpecs() []chartSpec {
-	const noCanary = "Not measured yet. The canary starts with the first plan, unless it is disabled."
 	return []chartSpec{
-		{series.Write, "Longest produce stall", "The delay that a producer with acks=all would have seen.", noCanary, formatMillis, formatMillis},
-		{series.MetadataWrite, "Longest metadata write stall", "Creating or changing a topic would have taken this long. The canary writes once per second, so one second is normal.", noCanary, formatMillis, formatMillis},
-		{series.Behind, "Dual-write lag", "Metadata records that have not reached ZooKeeper yet and that a revert would lose.", "Dual write is not active. It runs from the metadata migration until finalization.", countFormatter("record", "records"), formatInteger},
-		{series.OutOfSync, "Under-replicated partitions", "Partitions with a replica outside the ISR. This is normal during a broker restart.", "The partitions have not been polled yet.", countFormatter("partition", "partitions"), formatInteger},
-		{series.SoakStopped, "Soak clock", "The clock runs only while all soak gates pass.", "No soak has started yet.", soakClockLabel, soakClockLabel},
-		{series.Differences, "Differences over time", "Differences between ZooKeeper and the KRaft metadata log.", "No comparison has run yet.", countFormatter("difference", "differences"), formatInteger},
+		{series.Write, "Longest produce stall", "The delay that a producer with acks=all would have seen.", formatMillis, formatMillis},
+		{series.MetadataWrite, "Longest metadata write stall", "Creating or changing a topic would have taken this long. The canary writes once per second, so one second is normal.", formatMillis, formatMillis},
+		{series.Behind, "Dual-write lag", "Metadata records that have not reached ZooKeeper yet and that a revert would lose.", countFormatter("record", "records"), formatInteger},
+		{series.OutOfSync, "Under-replicated partitions", "Partitions with a replica outside the ISR. This is normal during a broker restart.", countFormatter("partition", "partitions"), formatInteger},
+		{series.SoakStopped, "Soak clock", "The clock runs only while all soak gates pass.", soakClockLabel, soakClockLabel},
+		{series.Differences, "Differences over time", "Differences between ZooKeeper and the KRaft metadata log.", countFormatter("difference", "differences"), formatInteger},
 	}
 }
 

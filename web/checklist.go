@@ -127,8 +127,10 @@ func actionItem(text string, actions []status.Action, now time.Time) Item {
 	}
 	if first := actions[0]; len(actions) > 1 && item.State != "planned" {
 		item.Detail = fmt.Sprintf("%d of %d", done, len(actions))
+	} else if first.Begun != nil && first.Ended != nil {
+		item.Detail = "took " + status.Lasting(first.Ended.Sub(*first.Begun).Seconds())
 	} else if first.Begun != nil {
-		item.Detail = status.Lasting(cmp.Or(first.Ended, &now).Sub(*first.Begun).Seconds())
+		item.Detail = "for " + status.Lasting(now.Sub(*first.Begun).Seconds())
 	}
 	return item
 }

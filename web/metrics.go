@@ -22,18 +22,22 @@ type RevertCard struct{ Value, Note, Tone, URL string }
 func metrics(s status.Status, c series.Curves) []Metric {
 	var out []Metric
 	for _, m := range []struct {
-		name          series.Name
-		title, absent string
-		format        func(float64) string
-		floor         float64 // the lowest top of the sparkline, so that noise looks flat
+		name     series.Name
+		title    string
+		expected bool // otherwise the card appears only with a value
+		format   func(float64) string
+		floor    float64 // the lowest top of the sparkline, so that noise looks flat
 	}{
-		{series.Write, "Longest produce wait (canary)", "Not measured", formatMillis, 500},
-		{series.OutOfSync, "Under-replicated partitions", "Unknown", formatInteger, 1},
-		{series.Offline, "Offline partitions", "Unknown", formatInteger, 1},
-		{series.Behind, "Dual-write lag", "Not measured", countFormatter("record", "records"), 20},
+		{series.Write, "Longest produce wait (canary)", canaryExpected(s), formatMillis, 500},
+		{series.OutOfSync, "Under-replicated partitions", true, formatInteger, 1},
+		{series.Offline, "Offline partitions", true, formatInteger, 1},
+		{series.Behind, "Dual-write lag", dualWriteExpected(s), countFormatter("record", "records"), 20},
 	} {
-		card := Metric{Title: m.title, Value: m.absent, Tone: "running", Path: sparkline(c.Recent, m.name, m.floor)}
+		card := Metric{Title: m.title, Value: "Unknown", Tone: "running", Path: sparkline(c.Recent, m.name, m.floor)}
 		value, known := c.Latest[m.name]
+		if !known && !m.expected {
+			continue
+		}
 		if m.name == series.Offline || m.name == series.OutOfSync { // the metadata is outdated until dead brokers are fenced
 			known = known && (value > 0 || slices.ContainsFunc(s.Nodes, func(n status.Node) bool { return n.Role == cluster.Broker && n.Mode != nil }))
 		}
@@ -70,6 +74,15 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		out = append(out, applicationsCard(*s.Applications))
 	}
 	return out
+}
+
+func canaryExpected(s status.Status) bool {
+	return s.Canary != nil && (gateIs(s, gates.CanaryHealthy, "unknown") || gateIs(s, gates.CanaryHealthy, "fail"))
+}
+
+func dualWriteExpected(s status.Status) bool {
+	migrated := s.Phase != nil && (*s.Phase == cluster.Hybrid || *s.Phase == cluster.DualWrite)
+	return migrated || gateIs(s, gates.DualWrite, "fail")
 }
 
 func applicationsCard(a status.Applications) Metric {

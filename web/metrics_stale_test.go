@@ -25,3 +25,11 @@ func TestMetrics_AnOutdatedValueDoesNotLookHealthy(t *testing.T) {
 		}
 	}
 }
+
+func TestMetrics_ACardWithoutAValueAppearsOnlyIfOneIsExpected(t *testing.T) {
+	for phase, want := range map[cluster.Phase]int{cluster.Initial: 2, cluster.DualWrite: 3, cluster.Finalize: 2} {
+		if got := metrics(status.Status{Phase: &phase}, series.Curves{}); len(got) != want {
+			t.Errorf("%s: %+v, want %d cards", phase, got, want)
+		}
+	}
+}

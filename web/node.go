@@ -60,7 +60,7 @@ func NewNodePage(s status.Status, id int32, log Log, events []timeline.Event, no
 	out.Title = s.Name + ": " + out.Node.Name
 	out.Again, out.RefreshSeconds = out.Node.URL, 15 // each update reads the log on the node
 	out.Commands = []Command{{"server log", fmt.Sprintf("migrator node logs %s --node %d", s.Name, id)}}
-	if n := s.Nodes[i]; n.Role == cluster.Broker && !n.Lost && out.Node.Tile.State == "dead" {
+	if n := s.Nodes[i]; n.Role == cluster.Broker && !n.Lost && out.Node.Tile.health == status.NodeFailed {
 		out.Lose = fmt.Sprintf("%s-%d", n.Role, id)
 	}
 	if s.Plan != nil {

@@ -2,12 +2,8 @@ package web
 
 import (
 	"cmp"
-	"slices"
 	"time"
 )
-
-// tileUrgency orders the states of tiles, the worst first.
-var tileUrgency = []string{"dead", "unknown", "behind", "restarting", "todo", "leads", "done"}
 
 // nodeColumns match the cells of nodes.html. Each sorts the most interesting rows first.
 var nodeColumns = []struct {
@@ -15,9 +11,7 @@ var nodeColumns = []struct {
 	compare    func(a, b Node) int
 }{
 	{"", "Node", func(a, b Node) int { return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(a.ID, b.ID)) }},
-	{"state", "State", func(a, b Node) int {
-		return cmp.Compare(slices.Index(tileUrgency, a.Tile.State), slices.Index(tileUrgency, b.Tile.State))
-	}},
+	{"state", "State", func(a, b Node) int { return cmp.Compare(a.Tile.health, b.Tile.health) }},
 	{"mode", "Mode", func(a, b Node) int { return cmp.Compare(a.Mode, b.Mode) }},
 	{"planned", "Planned mode", func(a, b Node) int { return cmp.Compare(a.Wanted, b.Wanted) }},
 	{"kafka", "Kafka", func(a, b Node) int { return cmp.Compare(a.Kafka, b.Kafka) }},

@@ -105,15 +105,15 @@ type nodeFilter struct {
 }
 
 func nodeFilters(s status.Status) []nodeFilter {
-	inState := func(state string) func(status.Node) bool {
-		return func(n status.Node) bool { return tile(s, n).State == state }
+	inState := func(state status.NodeState) func(status.Node) bool {
+		return func(n status.Node) bool { return s.HealthOf(n).State == state }
 	}
 	out := []nodeFilter{
 		{"", "all", func(status.Node) bool { return true }},
-		{"down", "down", inState("dead")},
-		{"silent", "unreachable", inState("unknown")},
+		{"down", "down", inState(status.NodeFailed)},
+		{"silent", "unreachable", inState(status.NodeUnknown)},
 		{"behind", "out of the ISR", func(n status.Node) bool { return n.ISRFull != nil && !*n.ISRFull }},
-		{"todo", "pending", inState("todo")},
+		{"todo", "pending", inState(status.NodePending)},
 	}
 	racks := map[string]bool{}
 	for _, n := range s.Nodes {

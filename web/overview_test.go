@@ -41,7 +41,7 @@ func TestEveryUnhealthyBrokerOfALargeClusterHasATile(t *testing.T) {
 func TestAnUnknownValueIsNotShownAsZero(t *testing.T) {
 	recent := []series.Values{{series.OutOfSync: 4}, {}, {series.OutOfSync: 2}}
 	got := metrics(asking(), series.Curves{Latest: series.Values{series.Offline: 0}, Recent: recent})
-	if got[1].Value != "Unknown" || got[2].Value != "0" || strings.Count(got[1].Path, "M") != 2 {
+	if got[0].Value != "Unknown" || got[1].Value != "0" || strings.Count(got[0].Path, "M") != 2 {
 		t.Errorf("%+v", got)
 	}
 }

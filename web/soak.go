@@ -44,13 +44,11 @@ func NewProof(s status.Status, c series.Curves, events []timeline.Event, shown T
 		p.Marks = append(p.Marks, markRow(m, a))
 	}
 	for _, t := range chartSpecs() {
-		if shown != (TimeRange{}) {
-			t.empty = "Not measured in this time range."
-		}
 		p.Charts = append(p.Charts, t.chart(c, a))
 	}
 	last := len(p.Charts) - 1
 	p.Charts, p.Trend = p.Charts[:last], p.Charts[last]
+	p.Charts = slices.DeleteFunc(p.Charts, func(c Chart) bool { return c.Curve == "" })
 	if i := slices.IndexFunc(s.Gates, func(g status.Gate) bool { return g.Name == gates.Parity }); i >= 0 {
 		row := gate(s.Gates[i], s.Name, now)
 		p.Parity = &row

@@ -120,7 +120,6 @@ func TestChart_SummaryComparesWithLimit(t *testing.T) {
 	p := NewProof(statusWithDrills(), soakCurves(), nil, TimeRange{}, now)
 	for i, want := range []string{
 		"✗ Exceeded the limit of 15 s: 16.5 s, at 2027-01-02 02:34:05.",
-		" ", // there are no samples of metadata writes
 		"✓ Maximum 2 records, at 2027-01-02 02:04:05. The limit is 1000 records.",
 		"✓ None in this time range.",
 		"! First paused at 2027-01-02 02:34:05.",

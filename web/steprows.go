@@ -48,8 +48,10 @@ func stepRows(p status.Plan, nodes []status.Node) []StepRow {
 				}
 			}
 		}
-		if seconds > 0 {
-			row.Time = status.Lasting(seconds)
+		if seconds > 0 && first.Finished != nil {
+			row.Time = "took " + status.Lasting(seconds)
+		} else if seconds > 0 {
+			row.Time = "about " + status.Lasting(seconds)
 		}
 		if count > 1 {
 			row.Number = fmt.Sprintf("%d-%d", i+1, i+count)
@@ -75,7 +77,7 @@ func foldedSentence(first status.StepView, steps int, ids []int32, role cluster.
 		text = "restart " + counted(len(ids), string(role))
 	}
 	if first.Mode != "" {
-		text += " in " + modeName(first.Mode)
+		text += " in " + status.ModeName(first.Mode)
 	}
 	if version := first.Installs()[ids[0]]; version != "" {
 		text += " with Kafka " + version

@@ -9,9 +9,6 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/gates"
-	"migrator/internal/phases/plan"
-	"migrator/internal/quorum"
 )
 
 // Tile is one node at a glance. Its mark differs with its state, not only its color.
@@ -19,6 +16,7 @@ type Tile struct {
 	ID                       int32
 	Mark, State, Word, Title string
 	InBatch                  bool
+	health                   status.NodeState
 }
 
 // TileCount summarizes all tiles that look alike.
@@ -60,8 +58,8 @@ func nodeMap(s status.Status) NodeMap {
 			continue
 		}
 		rack := racks[n.Rack]
-		healthy := t.State == "done" || t.State == "todo"
-		if large && (healthy && !t.InBatch || t.State == "restarting" && len(s.Step.Batch) > maxBatchTiles) {
+		healthy := t.health == status.NodeHealthy || t.health == status.NodePending
+		if large && (healthy && !t.InBatch || t.health == status.NodeRestarting && len(s.Step.Batch) > maxBatchTiles) {
 			rack.Folded = countTile(rack.Folded, t)
 		} else {
 			rack.Tiles = append(rack.Tiles, t)
@@ -105,64 +103,26 @@ func countBrokers(s status.Status) int {
 	return count
 }
 
+// tileStyles has the mark and the CSS class of each state.
+var tileStyles = map[status.NodeState]struct{ mark, class string }{
+	status.NodeFailed:     {"✗", "dead"},
+	status.NodeUnknown:    {"?", "unknown"},
+	status.NodeDegraded:   {"!", "behind"},
+	status.NodeRestarting: {"↻", "restarting"},
+	status.NodePending:    {"", "todo"},
+	status.NodeLeading:    {"★", "leads"},
+	status.NodeHealthy:    {"✓", "done"},
+}
+
 func tile(s status.Status, n status.Node) Tile {
-	t := Tile{ID: n.ID, InBatch: s.Step != nil && slices.Contains(s.Step.Batch, n.ID)}
-	stopped := n.Running != nil && !*n.Running
-	troubled := slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return !p.Recovering && slices.Contains(p.Nodes, n.ID) })
-	is := func(mark, state, word string) { t.Mark, t.State, t.Word = mark, state, word }
-	switch {
-	case n.Lost:
-		is("✗", "dead", n.Excluded())
-	case t.InBatch && s.Step.Kind == plan.Roll && s.Blocked == nil && !(troubled && gateIs(s, gates.Restarted, "pass") && gateIs(s, gates.ModeReached, "pass") && gateIs(s, gates.ISRAsBefore, "pass")):
-		is("↻", "restarting", "restarting")
-	case t.InBatch && s.Step.Kind == plan.Provision && s.Blocked == nil && (stopped || n.Mode == nil):
-		is("↻", "restarting", "starting")
-	case n.Role == cluster.Controller && s.Step != nil && s.Step.Kind == plan.DrillStep && s.Blocked == nil && (!troubled && !quorumInTrouble(s) || n.Idle) && (stopped || n.Mode == nil && (s.Quorum == nil || s.Quorum.Verdict != quorum.Healthy)):
-		is("↻", "restarting", "restarting for the drill")
-	case n.Idle && (stopped || n.Mode == nil):
-		is("", "todo", "not running, as planned")
-	case stopped:
-		is("✗", "dead", "down")
-	case n.Mode == nil && n.Role == cluster.Controller && (s.Quorum != nil && s.Quorum.Verdict == quorum.Healthy || s.Quorum == nil && !troubled && n.Lag != nil && *n.Lag == 0):
-		is("?", "unknown", "in the quorum, mode unknown")
-	case n.Mode == nil:
-		is("?", "unknown", "unreachable")
-	case n.ISRFull != nil && !*n.ISRFull:
-		is("!", "behind", "out of the ISR")
-	case troubled:
-		is("!", "behind", "running, see the banner")
-	case n.Role == cluster.Controller && quorumUnconfirmed(s):
-		is("!", "behind", "running, quorum not confirmed")
-	case t.InBatch && s.Blocked != nil && s.Step.StoppedNode() && n.WantedMode != nil && *n.WantedMode != *n.Mode:
-		is("!", "behind", "restarted, new mode not confirmed")
-	case n.WantedMode != nil && *n.WantedMode != *n.Mode && n.Leader && n.Role == cluster.Controller:
-		is("★", "todo", "active controller, restart pending")
-	case n.WantedMode != nil && *n.WantedMode != *n.Mode:
-		is("", "todo", "pending, in "+modeName(*n.Mode))
-	case n.Leader && n.Role == cluster.Controller && (phaseOf(s) == string(cluster.Initial) || slices.ContainsFunc(s.Nodes, func(b status.Node) bool { return b.Leader && b.Role == cluster.Broker })):
-		is("✓", "done", "quorum leader, not yet in charge of the brokers")
-	case n.Leader:
-		is("★", "leads", "active controller")
-	default:
-		is("✓", "done", "in "+modeName(*n.Mode))
-	}
-	t.Title = fmt.Sprintf("%s %d: %s", n.Role, n.ID, t.Word)
-	if t.State == "unknown" {
+	health := s.HealthOf(n)
+	style := tileStyles[health.State]
+	t := Tile{ID: n.ID, Mark: style.mark, State: style.class, Word: health.Text, InBatch: s.InBatch(n.ID), health: health.State,
+		Title: fmt.Sprintf("%s %d: %s", n.Role, n.ID, health.Text)}
+	if health.State == status.NodeUnknown {
 		t.Title += ": " + n.Unknown
 	}
 	return t
-}
-
-func quorumInTrouble(s status.Status) bool {
-	return slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return slices.Contains(p.Gates, gates.QuorumFormed) })
-}
-
-// quorumUnconfirmed is false during an election that the plan has caused.
-func quorumUnconfirmed(s status.Status) bool {
-	if s.Quorum == nil || !slices.ContainsFunc(s.Nodes, func(n status.Node) bool { return n.Leader }) && quorumInTrouble(s) {
-		return quorumInTrouble(s)
-	}
-	return !s.Quorum.Verdict.Commits() && (s.Story.ToDo != "nothing" && len(s.Problems) > 0 || s.Revert.Discouraged())
 }
 
 func zooKeeperTile(z status.ZooKeeperServer) Tile {
@@ -173,16 +133,5 @@ func zooKeeperTile(z status.ZooKeeperServer) Tile {
 		return Tile{Title: z.Address, Mark: "✓", State: "done", Word: cmp.Or(z.Mode, "serving")}
 	default:
 		return Tile{Title: z.Address, Mark: "✗", State: "dead", Word: "not serving"}
-	}
-}
-
-func modeName(m cluster.Mode) string {
-	switch m {
-	case cluster.ZK:
-		return "ZooKeeper mode"
-	case cluster.KRaft:
-		return "KRaft mode"
-	default:
-		return "migration mode"
 	}
 }

@@ -169,9 +169,6 @@ func gateLine(s status.Status) string {
 			parts = append(parts, fmt.Sprint(count[word], " ", word))
 		}
 	}
-	if lead, ok := s.Lead(); ok && !lead.Recovering && s.Blocked == nil && len(count) == 1 && count["pass"] > 0 {
-		return parts[0] + "; the current gates do not reflect the problem above"
-	}
 	return cmp.Or(strings.Join(parts, ", "), "none evaluated yet")
 }
 

@@ -91,7 +91,7 @@ func TestAdvanceEndsWithTheCodeThatScriptsRelyOn(t *testing.T) {
 	}{
 		"without a digest it shows the plan and starts nothing": {answering{before: offered(cluster.Load)}, nil, 4, "digest: d1", "--digest d1"},
 		"finalize says that it wants the name":                  {answering{before: offered(cluster.Finalize)}, nil, 4, "Plan finalize", "--confirm payments"},
-		"without a plan a gate is in the way":                   {answering{before: none}, nil, 3, "payments: phase initial, Waiting", "no plan is ready for approval"},
+		"without a plan a gate is in the way":                   {answering{before: none}, nil, 3, "payments  Waiting", "no plan is ready for approval"},
 		"a stale digest waits for a person":                     {answering{before: offered(cluster.Load), refuse: stale}, []string{"--digest", "d0"}, 4, "", "is not the current one"},
 		"an approval starts":                                    {answering{before: offered(cluster.Load), after: as(status.Executing)}, []string{"--digest", "d1"}, 0, "Running", ""},
 		"the first of two approvals waits for another person":   {answering{after: half}, []string{"--digest", "d1", "--wait"}, 4, "Needs approval", "ann approved the plan finalize; it still needs approval by bob"},

@@ -1,7 +1,7 @@
 package main
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -13,37 +13,31 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
+// printStatuses prints the summary of each migration, followed by its details.
 func printStatuses(w io.Writer, all []status.Status) error {
-	var b strings.Builder
 	for i, s := range all {
-		if i > 0 {
+		var b strings.Builder
+		writeStatus(&b, s)
+		if i < len(all)-1 {
 			b.WriteString("\n")
 		}
-		writeStatus(&b, s)
+		if err := errors.Join(printStories(w, all[i:i+1], time.Now()), printText(w, "\n"+b.String())); err != nil {
+			return err
+		}
 	}
-	if len(all) == 0 {
-		b.WriteString("this service has no migrations\n")
-	}
-	return printText(w, b.String())
+	return nil
 }
 
+// writeStatus writes only what the summary leaves out.
 func writeStatus(b *strings.Builder, s status.Status) {
-	complete := ""
-	if s.PhaseComplete && s.Position() == "phase "+phaseName(s) {
-		complete = " (complete)"
-	}
-	fmt.Fprintf(b, "%s: %s%s, %s\n  %s\n  next: %s\n", s.Name, s.Position(), complete, s.State(), s.Headline, s.Next)
 	if s.Detail != "" && s.Blocked == nil {
 		fmt.Fprintf(b, "  detail: %s\n", s.Detail)
-	}
-	if s.ETASeconds != nil {
-		fmt.Fprintf(b, "  time left: about %s\n", seconds(*s.ETASeconds))
 	}
 	if s.ObservedAt != nil {
 		fmt.Fprintf(b, "  last poll: %s\n", utc(*s.ObservedAt))
 	}
 	if s.Blocked != nil {
-		fmt.Fprintf(b, "  blocked since %s: %s\n    what to do: %s\n", utc(s.Blocked.At), s.Blocked.What, s.Blocked.ToDo)
+		fmt.Fprintf(b, "  blocked since %s: %s\n", utc(s.Blocked.At), s.Blocked.What)
 	}
 	if s.Window != nil {
 		fmt.Fprintf(b, "  controller outage since %s: %s\n", utc(s.Window.Begun), s.Window.Text)
@@ -51,9 +45,8 @@ func writeStatus(b *strings.Builder, s status.Status) {
 	if s.Approvals != nil {
 		fmt.Fprintf(b, "  approvals: %s\n", s.Approvals.Text())
 	}
-	writeErrands(b, s)
 	writeGates(b, s.Gates)
-	writeNodes(b, s.Nodes)
+	writeNodes(b, s)
 	if s.Soak != nil {
 		fmt.Fprintf(b, "  soak: %s of %s in %s", seconds(s.Soak.ElapsedSeconds), seconds(s.Soak.RequiredSeconds), s.Soak.Phase)
 		writeReason(b, "; paused: ", s.Soak.PausedBecause)
@@ -85,7 +78,6 @@ func writeStatus(b *strings.Builder, s status.Status) {
 			b.WriteString("    a revert raises /controller_epoch before a broker becomes the controller\n")
 		}
 	}
-	fmt.Fprintf(b, "  revert: %s\n", wayBack(s.Revert))
 	if s.Plan != nil {
 		running := "offered"
 		if s.Plan.Running {
@@ -106,25 +98,6 @@ func writeReason(b *strings.Builder, lead string, why *string) {
 	if why != nil {
 		b.WriteString(lead + *why)
 	}
-}
-
-func wayBack(r status.Revert) string {
-	older := r.Availability == "" // the service of an earlier release
-	switch {
-	case r.Software != "" && !r.Possible && (older || r.Availability == status.RevertAvailable):
-		return "possible, to Kafka " + r.Software
-	case r.Availability == status.RevertUnknown || older && r.Unknown:
-		return "currently unknown; " + cmp.Or(r.Note, r.Why)
-	case r.Availability == status.RevertUnavailable || older && !r.Possible:
-		return "not possible; " + cmp.Or(r.Note, r.Why)
-	case !older && r.Availability != status.RevertAvailable:
-		return strings.TrimSuffix(strings.ToLower(r.Label())+"; "+r.Note, "; ")
-	}
-	var ends []string
-	for _, to := range r.Targets {
-		ends = append(ends, "to "+string(to))
-	}
-	return "possible, " + strings.Join(ends, " or ") + "; " + cmp.Or(r.Note, r.Why)
 }
 
 // drillText tells what a failover cost. ZooKeeper's own is measured as a broker restarts.
@@ -161,7 +134,7 @@ func writeGates(b *strings.Builder, gates []status.Gate) {
 			continue
 		}
 		if g.Pending {
-			g.Verdict, g.ToDo = "waiting", ""
+			g.Verdict, g.ToDo, g.Blocks = "waiting", "", nil
 		}
 		fmt.Fprintf(b, "  gate %s: %s: %s\n", g.Name, strings.ToUpper(g.Verdict), g.Evidence)
 		if g.ToDo != "" {
@@ -178,23 +151,22 @@ func writeGates(b *strings.Builder, gates []status.Gate) {
 	b.WriteString("\n")
 }
 
-func writeNodes(b *strings.Builder, nodes []status.Node) {
-	for _, n := range nodes {
-		mode := "mode unknown: " + n.Unknown
+func writeNodes(b *strings.Builder, s status.Status) {
+	for _, n := range s.Nodes {
+		health := s.HealthOf(n)
+		var notes []string
 		if n.Mode != nil {
-			mode = string(*n.Mode)
+			notes = append(notes, string(*n.Mode))
+		} else if health.State == status.NodeUnknown {
+			notes = append(notes, n.Unknown)
 		}
 		if n.WantedMode != nil && (n.Mode == nil || *n.WantedMode != *n.Mode) {
-			mode += ", planned: " + string(*n.WantedMode)
+			notes = append(notes, "planned: "+string(*n.WantedMode))
 		}
-		if n.Lost {
-			mode += ", " + n.Excluded()
+		if len(notes) > 0 {
+			health.Text += " (" + strings.Join(notes, ", ") + ")"
 		}
-		leads := ""
-		if n.Leader {
-			leads = ", active controller"
-		}
-		fmt.Fprintf(b, "  %s %d on %s: %s%s\n", n.Role, n.ID, n.Host, mode, leads)
+		fmt.Fprintf(b, "  %s %d on %s: %s\n", n.Role, n.ID, n.Host, health.Text)
 	}
 }
 

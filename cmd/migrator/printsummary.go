@@ -1,12 +1,32 @@
 package main
 
 import (
+	"fmt"
 	"io"
+	"slices"
+	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 	"migrator/internal/engine/status/summary"
 )
+
+// maxSummaries keeps the status of a fleet short.
+const maxSummaries = 3
+
+// printMostUrgent prints the summaries of the most urgent migrations, and counts the rest.
+func printMostUrgent(w io.Writer, all []status.Status) error {
+	rank := func(s status.Status) int {
+		return slices.Index([]bool{s.Critical(), s.Story.State == status.StoryStopped, len(s.Conditions) > 0, s.Story.Problem != "", true}, true)
+	}
+	all = slices.SortedStableFunc(slices.Values(all), func(a, b status.Status) int { return rank(a) - rank(b) })
+	err := printStories(w, all[:min(len(all), maxSummaries)], time.Now())
+	if more := len(all) - maxSummaries; err == nil && more > 0 {
+		return printText(w, fmt.Sprintf("\n%s attention. For the next one, run: migrator status %s\n", humanize.Count(more, "more cluster needs", "more clusters need"), all[maxSummaries].Name))
+	}
+	return err
+}
 
 // printStories prints the summary of each migration.
 func printStories(w io.Writer, all []status.Status, now time.Time) error {
@@ -21,6 +41,9 @@ func printStories(w io.Writer, all []status.Status, now time.Time) error {
 }
 
 func writeStatusSummary(out *screen, s status.Status, now time.Time) {
+	if s.Story.State == "" { // the service of an earlier release
+		s.Story.Headline, s.Story.ToDo = s.Headline, s.Next
+	}
 	t := s.Story
 	label, since := s.Label()
 	out.styled(bold, "%s", s.Name)
@@ -37,4 +60,7 @@ func writeStatusSummary(out *screen, s status.Status, now time.Time) {
 		out.styled(faint, "  %-9s ", line.Label+":")
 		out.printf("%s\n", line.Text)
 	}
+	var manual strings.Builder
+	writeErrands(&manual, s)
+	out.printf("%s", manual.String())
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -74,5 +75,30 @@ func TestStatusSummary_RevertibleUpgradeIsNotShownAsFinalize(t *testing.T) {
 		if n := strings.Count(out.String(), text); n != want {
 			t.Errorf("%q occurs %d times, want %d:\n%s", text, n, want, &out)
 		}
+	}
+}
+
+func TestStatus_OfAFleetIsShortAndLeadsWithTheOutage(t *testing.T) {
+	all := make([]status.Status, 100)
+	for i := range all {
+		all[i] = status.Status{Name: fmt.Sprint("cluster-", i), Story: status.Story{State: status.StoryYourTurn, Headline: "Ready."},
+			Nodes: []status.Node{{ID: 1, Role: cluster.Broker, Host: "b1", Running: new(false)}}}
+	}
+	all[99].Severity = status.SeverityCritical
+	show := func(details bool) string {
+		var out strings.Builder
+		cmd := newStatusCommand()
+		cmd.SetOut(&out)
+		if err := showStatuses(cmd, all, false, details); err != nil {
+			t.Fatal(err)
+		}
+		return out.String()
+	}
+	_, summaries, _ := strings.Cut(show(false), "\n\n")
+	if !strings.HasPrefix(summaries, "cluster-99 ") || strings.Count(summaries, "\n") > 25 || !strings.Contains(summaries, "97 more") || strings.Contains(summaries, "broker 1") {
+		t.Errorf("after the table:\n%s", summaries)
+	}
+	if out := show(true); strings.Count(out, "Ready.") != 100 || strings.Count(out, "broker 1 on b1: down") != 100 {
+		t.Errorf("--all:\n%s", out)
 	}
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,10 +15,9 @@ func newStatusCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [NAME]",
 		Short: "show the state of a migration and your next action",
-		Long: `status summarizes what a migration is doing, why, and what you should do next. At a
-terminal, --all adds the gates, nodes and measurements. They are always included when the
-output is not a terminal. Several migrations are listed in a table first. At a terminal,
-only those that need you follow it.
+		Long: `status summarizes what a migration is doing, why, and what to do next. --all adds the
+gates, nodes and measurements. Several migrations are listed in a table,
+followed by the summaries of the three that need you most.
 
 With --exit-code it exits 3 when the severity is critical or the migration is blocked,
 4 when it needs an approval or another action from you, and 0 otherwise.`,
@@ -67,28 +65,21 @@ func showStatuses(cmd *cobra.Command, all []status.Status, asJSON, whole bool) e
 		return printJSON(out, all[0])
 	case asJSON:
 		return printJSON(out, map[string]any{"migrations": all})
-	case slices.ContainsFunc(all, func(s status.Status) bool { return s.Story.State == "" }): // an earlier service
-		return printStatuses(out, all)
+	case len(all) == 0:
+		return printText(out, "this service has no migrations\n")
 	case len(all) > 1:
 		if err := errors.Join(printFleet(out, all), printText(out, "\n")); err != nil {
 			return err
 		}
-		if isTerminal(out) && !whole {
-			return printStories(out, needingOperator(all), time.Now())
-		}
 	}
 	switch {
-	case !isTerminal(out) && len(all) > 0: // a file or a pager is read from its beginning
-		if err := printStories(out, all, time.Now()); err != nil {
-			return err
-		}
-		return errors.Join(printText(out, "\n"), printStatuses(out, all))
-	case whole || len(all) == 0:
-		if err := errors.Join(printStatuses(out, all), printText(out, "\n")); err != nil {
-			return err
-		}
+	case whole:
+		return printStatuses(out, all)
+	case len(all) > 1:
+		return printMostUrgent(out, needingOperator(all))
+	default:
+		return printStories(out, all, time.Now())
 	}
-	return printStories(out, all, time.Now())
 }
 
 // endOfStories is the exit code that --exit-code asks for: of the worst migration.

@@ -146,7 +146,6 @@ func (m *members) follow(verb string, id int32) {
 	defer func() { m.t.Log(shown) }()
 	m.until("the status names node "+verb, 30*time.Second, func() bool {
 		_, shown, _ = m.ask("status", m.name)
-		shown, _, _ = strings.Cut(shown, "\n\n") // the summary
 		return strings.Contains(shown, "migrator node "+verb)
 	})
 	m.node(verb, id)

@@ -180,7 +180,7 @@ func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
 // look keeps what every command, route and page of the service answers now.
 func (op *operator) look(into io.Writer) {
 	op.t.Helper()
-	for _, args := range [][]string{{"status", op.name}, {"status", op.name, "--json"}, {"journal", op.name}, {"journal", op.name, "--json"}} {
+	for _, args := range [][]string{{"status", op.name, "--all"}, {"status", op.name, "--json"}, {"journal", op.name}, {"journal", op.name, "--json"}} {
 		exit, out, errs := op.ask(args...)
 		fmt.Fprintf(into, "$ %v exits %d\n%s%s\n", args, exit, out, errs)
 	}

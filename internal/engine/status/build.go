@@ -112,7 +112,7 @@ func Build(in Input) Status {
 	s.Revert, s.Epochs, s.Canary = upgradeRevert(in, revertOf(in)).judged(&in, detected), epochsOf(in), canaryOf(in)
 	s.ClientStall, s.PlannedStall = clientStallOf(in), stallIsPlanned(&in)
 	s.Window, s.Overrides = windowOf(in), overridesOf(in.State)
-	s.Quorum, s.ZooKeeper = quorumOf(&in), zooKeeperOf(in)
+	s.Quorum, s.QuorumUnused, s.ZooKeeper = quorumOf(&in), quorumUnused(&in), zooKeeperOf(in)
 	s.Partitions, s.Applications = countPartitions(&in.Snapshot), applicationsOf(&in)
 	if catchUp, ok := in.Snapshot.CatchUp.Get(); ok {
 		s.CatchUp = &catchUp

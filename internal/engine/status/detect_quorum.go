@@ -110,9 +110,9 @@ func currentLeader(in *Input) string {
 }
 
 // withoutQuorum is the effect of a quorum that does not commit.
-func withoutQuorum(in *Input) string {
-	if holder, _ := in.Snapshot.Holder.Get(); in.State.Phase == cluster.Initial || holder.Present && !holder.KRaft() {
-		return "brokers do not use the quorum yet, but the migration cannot continue"
-	}
-	return "leader elections and metadata changes have stopped"
+func withoutQuorum(in *Input) string { return quorum.Impact(quorumUnused(in)) }
+
+func quorumUnused(in *Input) bool {
+	holder, _ := in.Snapshot.Holder.Get()
+	return quorum.Unused(in.State.Phase, holder)
 }

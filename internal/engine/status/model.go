@@ -88,6 +88,8 @@ type Status struct {
 	ObservedAt    *time.Time        `json:"observed_at"`
 	Seq           uint64            `json:"seq"` // last journal entry
 
+	// QuorumUnused is set while the brokers do not depend on the KRaft controllers.
+	QuorumUnused bool `json:"quorum_unused,omitempty"`
 	// Windows are the change windows in effect, or nil.
 	Windows *config.Windows `json:"-"`
 	// Ended are conditions that flapped, and whose end the journal does not have yet.

@@ -36,7 +36,11 @@ func freshLeader(v *View) facts.Fact[facts.LeaderView] {
 	for id, f := range v.Snapshot.Quorum {
 		s.Quorum[id] = fresh(v, f)
 	}
-	return s.Leader(v.Settings.Inventory.Controllers)
+	if leader := s.Leader(v.Settings.Inventory.Controllers); leader.Known() {
+		return leader
+	}
+	// Take the cause from the real answers: an outdated one does not make a controller unreachable.
+	return fresh(v, v.Snapshot.Leader(v.Settings.Inventory.Controllers))
 }
 
 // mode is how a node runs now.

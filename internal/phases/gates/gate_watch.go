@@ -295,11 +295,11 @@ func (l *look) guardFlag(n cluster.Node) {
 	f, ok := on(l, n, n.Name()+"'s properties file", l.v.Snapshot.Files)
 	switch {
 	case !ok && !answers:
-		l.unsure("%s is unreachable: %s", n.Name(), sanitize.Cause(fresh(l.v, l.v.Snapshot.Mode(n)).Cause()))
+		l.unsure("%s's mode: %s", n.Name(), sanitize.Cause(fresh(l.v, l.v.Snapshot.Mode(n)).Cause()))
 	case !ok:
 	case !f.Exists || f.Mode != cluster.KRaftMigrating:
 		l.bad("", "the properties file of %s has migration disabled, which takes effect at its next start", n.Name())
 	case !answers:
-		l.note("%s is unreachable, so only its properties file was checked", n.Name())
+		l.note("%s has not reported its current mode, so only its properties file was checked", n.Name())
 	}
 }

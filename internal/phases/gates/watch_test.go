@@ -92,7 +92,7 @@ func TestNoControllerMayEndTheMigrationByAccident(t *testing.T) {
 			edit: func(v *View) { setAt(v.Snapshot.API, 3003, func(a *facts.API) { a.ZkMigrationReady = false }) }},
 		{name: "a controller whose next start would be without it", from: loaded, gate: FlagGuard, want: Fail, says: "controller 3003 has migration disabled", doing: wait,
 			edit: func(v *View) { setAt(v.Snapshot.Files, 3003, func(f *facts.File) { f.Mode = cluster.KRaft }) }},
-		{name: "a controller that is down is judged by its file, and that is said", from: loaded, gate: FlagGuard, want: Pass, says: "controller 3003 is unreachable, so only its properties file was checked",
+		{name: "a controller that is down is judged by its file, and that is said", from: loaded, gate: FlagGuard, want: Pass, says: "controller 3003 has not reported its current mode, so only its properties file was checked",
 			edit: func(v *View) { v.Snapshot.API[3003] = unknown[facts.API]() }},
 		{name: "neither answer nor file", from: loaded, gate: FlagGuard, want: Unknown, says: "3003",
 			edit: func(v *View) {
