@@ -18,17 +18,24 @@ import (
 	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/lab"
 	"migrator/internal/rehearse/lab/porttest"
-	"migrator/internal/remote"
 )
 
-const zooKeeperBudget = 50 // requests a second
+const (
+	zooKeeperBudget = 50 // requests a second
+	cpuBudget       = 5  // percent of a core
+)
+
+// productionJVM has the compiler and the collector of Kafka's start script. The lab's own options
+// favor a fast start, and nearly triple the cost of a Metadata response.
+var productionJVM = []string{"-XX:TieredStopAtLevel=4", "-XX:-UseSerialGC", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35", "-Xms2g",
+	"-XX:-UseDynamicNumberOfCompilerThreads", "-Djava.rmi.server.hostname=127.0.0.1"} // for cpuTicks and requestCounts
 
 // migrator polls most while it waits for a batch. Here that batch never finishes its start, and
 // registrations without a process take its place, so that its partitions need no replicas.
 func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	c := startCluster(t, lab.Options{Brokers: 6, BrokersPerRack: 2, Heap: "2g"})
+	c := startCluster(t, lab.Options{Brokers: 6, BrokersPerRack: 2, Heap: "2g", JVM: productionJVM})
 	op := newOperatorOf(t, c, "payments", c.MigrationsYAML(lab.YAMLOptions{Name: "payments", StepTimeout: "1h"})+"    roll: {batch: rack, first: rack}\n")
 	admin := adminOf(t, c)
 	op.until("the offsets topic is created while all brokers are real", time.Minute, func() bool {
@@ -104,13 +111,14 @@ func (op *operator) measureListOffsets(live *kafkaread.Brokers, broker int32) {
 		return err == nil && len(ends) == count
 	}
 	op.until("the broker leads the partitions", 3*time.Minute, answers)
-	before := brokerTicks(t, op.c)[broker-1]
+	pid := brokerPID(t, op.c, broker)
+	before := cpuTicks(t, pid)[allThreads]
 	for range rounds {
 		if !answers() {
 			t.Fatal("an end offset is missing")
 		}
 	}
-	t.Logf("figure: ListOffsets costs the broker %.1f µs for each partition", (brokerTicks(t, op.c)[broker-1]-before)*10_000/count/rounds)
+	t.Logf("figure: ListOffsets costs the broker %.1f µs for each partition", (cpuTicks(t, pid)[allThreads]-before)*10_000/count/rounds)
 }
 
 // commitGroups gives each group the 40 partitions of four topics. It tries the running brokers in
@@ -137,47 +145,78 @@ func (op *operator) measureLoad(c *lab.Cluster, standIns []int32, partitions int
 		})
 	}
 	op.drive(10*time.Minute, waits)
-	op.commitGroups(partitions/40, lists.Without(c.BrokerIDs(), standIns))
-	measureServers(op.t, c, 20*time.Second)                  // the brokers compile and collect after the new topics
-	requests, cpu := measureServers(op.t, c, 63*time.Second) // seven polls at the larger size
+	running, pids := lists.Without(c.BrokerIDs(), standIns), map[int32]string{}
+	op.commitGroups(partitions/40, running)
+	for _, id := range running {
+		pids[id] = brokerPID(op.t, c, id)
+		op.warmUp(id, partitions)
+	}
+	measureServers(op.t, c, pids, 20*time.Second)         // the brokers compile and collect after the set-up
+	with := measureServers(op.t, c, pids, 63*time.Second) // seven polls at the larger size
 	if s := op.status(); !waits(s) || s.Applications.Unknown != "" {
 		op.t.Fatalf("the service no longer waits for the batch and reads the offsets: %+v, %+v", s.Story, s.Applications)
 	}
 	op.kill()
-	idleRequests, idleCPU := measureServers(op.t, c, 30*time.Second)
+	without := measureServers(op.t, c, pids, 30*time.Second)
 	op.start()
-	for i := range cpu {
-		cpu[i] -= idleCPU[i]
-	}
-	op.t.Logf("figure: %d partitions: %.1f more ZooKeeper requests a second; more CPU by broker: %.1f%% (without the service: %.1f%%)", partitions, requests-idleRequests, cpu, idleCPU)
-	if requests-idleRequests > zooKeeperBudget {
+	op.t.Logf("figure: %d partitions: %.1f more ZooKeeper requests a second", partitions, with.zooKeeper-without.zooKeeper)
+	if with.zooKeeper-without.zooKeeper > zooKeeperBudget {
 		op.t.Errorf("the budget is %d requests a second", zooKeeperBudget)
 	}
+	for _, id := range running {
+		more := func(threads string) float64 { return with.cpu[id][threads] - without.cpu[id][threads] }
+		lasting := more(allThreads) - more(compilerThreads) // these brokers are only minutes old
+		op.t.Logf("figure: %d partitions: broker %d needs %.1f%% more of a core, or %.1f%% with JIT compilation", partitions, id, lasting, more(allThreads))
+		op.t.Logf("requests a minute: %s\nwithout the service: %s\npercent of a core by thread: %s\nwithout the service: %s",
+			formatRates(with.requests[id]), formatRates(without.requests[id]), formatRates(with.cpu[id]), formatRates(without.cpu[id]))
+		if lasting > cpuBudget {
+			op.t.Errorf("the budget is %d%% of a core", cpuBudget)
+		}
+	}
 }
 
-// measureServers returns ZooKeeper's requests a second, and each broker's percentage of a core.
-func measureServers(t *testing.T, c *lab.Cluster, span time.Duration) (requests float64, cpu []float64) {
-	packets, before := zooKeeperRequestCount(t, c), brokerTicks(t, c)
+// warmUp lets a broker compile its Metadata code, as its clients would have. The cost of one
+// response then tells a slow host from additional requests.
+func (op *operator) warmUp(id int32, partitions int) {
+	const total = 2_000_000 // partitions in each of two passes
+	t, broker, pid := op.t, op.committer(7).SeedBrokers()[id-1], brokerPID(op.t, op.c, id)
+	var resp kmsg.Response
+	var before counters
+	for range 2 {
+		before = cpuTicks(t, pid)
+		for range total / partitions {
+			op.until("a Metadata response", time.Minute, func() bool {
+				var err error
+				resp, err = broker.Request(t.Context(), kmsg.NewPtrMetadataRequest())
+				return err == nil
+			})
+		}
+	}
+	micros := cpuTicks(t, pid).since(before, total/10_000)
+	t.Logf("a Metadata response of broker %d has %d bytes, and costs %.1f µs for each partition", id, len(resp.AppendTo(nil)), micros[allThreads]-micros[compilerThreads])
+}
+
+// serverLoad is what the servers did during one span.
+type serverLoad struct {
+	zooKeeper float64            // requests a second
+	requests  map[int32]counters // a minute
+	cpu       map[int32]counters // percent of a core
+}
+
+func measureServers(t *testing.T, c *lab.Cluster, pids map[int32]string, span time.Duration) serverLoad {
+	load := serverLoad{requests: map[int32]counters{}, cpu: map[int32]counters{}}
+	before, begun, packets := requestCounts(t, pids), time.Now(), zooKeeperRequestCount(t, c)
+	for id, pid := range pids {
+		load.cpu[id] = cpuTicks(t, pid)
+	}
 	time.Sleep(span)
-	for i, ticks := range brokerTicks(t, c) {
-		cpu = append(cpu, (ticks-before[i])/span.Seconds())
+	for id, pid := range pids {
+		load.cpu[id] = cpuTicks(t, pid).since(load.cpu[id], span.Seconds())
 	}
-	return float64(zooKeeperRequestCount(t, c)-packets) / span.Seconds(), cpu
-}
-
-// brokerTicks is each broker's CPU time in hundredths of a second.
-func brokerTicks(t *testing.T, c *lab.Cluster) (ticks []float64) {
-	for _, id := range c.BrokerIDs() {
-		p, err := remote.NewLocal().Find(t.Context(), c.PropertiesPath(id))
-		if err != nil {
-			t.Fatal(err)
-		}
-		var user, system float64
-		stat := strings.Fields(string(readFile(t, "/proc/"+p.PID+"/stat")))
-		if _, err := fmt.Sscan(stat[13]+" "+stat[14], &user, &system); err != nil {
-			t.Fatal(err)
-		}
-		ticks = append(ticks, user+system)
+	load.zooKeeper = float64(zooKeeperRequestCount(t, c)-packets) / span.Seconds()
+	after := requestCounts(t, pids) // outside the span, because JMX costs CPU
+	for id, pid := range pids {
+		load.requests[id] = after[pid].since(before[pid], time.Since(begun).Minutes())
 	}
-	return ticks
+	return load
 }

@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
@@ -81,5 +83,39 @@ func TestPoll_ReachesAllBrokersOfLargeHighLatencyCluster(t *testing.T) {
 			}
 			closed(t, o)
 		})
+	}
+}
+
+// A Metadata response for all topics is most of the load on a large cluster.
+func TestPoll_RequestsAllTopicsOnce(t *testing.T) {
+	c, err := kfake.NewCluster(kfake.ClusterID("abc"), kfake.SeedTopics(3, "orders"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	var requests atomic.Int32
+	c.ControlKey(kmsg.Metadata.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
+		if topics := req.(*kmsg.MetadataRequest).Topics; topics == nil || len(topics) > 0 {
+			requests.Add(1)
+		}
+		return nil, nil, false
+	})
+	reader, err := kafkaread.OpenBrokers(c.ListenAddrs())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(reader.Close)
+	s := healthy()
+	s.brokers, s.zk.names, s.zk.registered = openBrokers(reader), says([]string{"orders"}), says([]facts.Registration(nil))
+	o := newObserver(config.Migration{Nodes: []config.Node{node(1, cluster.Broker)}}, Deps{}, s)
+	const polls = 5
+	for range polls {
+		if md := o.Round(t.Context(), Want{MinISR: true, Named: true, CatchUp: true, Offsets: true, Settings: []int32{1}}).Metadata; !md.Known() {
+			t.Fatal(md.Cause())
+		}
+	}
+	<-o.offsets.first
+	if closed(t, o); requests.Load() != polls {
+		t.Errorf("%d Metadata requests with topics in %d polls", requests.Load(), polls)
 	}
 }
