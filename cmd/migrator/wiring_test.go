@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -29,9 +30,8 @@ func interrupted() {
 	fmt.Println("still there")
 }
 
-// A cancelled CI job signals the whole process group, and the job's script hands
-// its signal on: at the second one the program was gone, and left a broker down.
-func TestACancelledJobsSecondSignalDoesNotEndItAtOnce(t *testing.T) {
+func startInterrupted(t *testing.T) (*exec.Cmd, io.ReadCloser) {
+	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "interrupted")
 	out, err := cmd.StdoutPipe()
 	if err != nil {
@@ -40,6 +40,13 @@ func TestACancelledJobsSecondSignalDoesNotEndItAtOnce(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
+	return cmd, out
+}
+
+// A cancelled CI job signals the whole process group, and the job's script hands
+// its signal on: at the second one the program was gone, and left a broker down.
+func TestACancelledJobsSecondSignalDoesNotEndItAtOnce(t *testing.T) {
+	cmd, out := startInterrupted(t)
 	lines := bufio.NewScanner(out)
 	for _, next := range []struct {
 		says string
@@ -61,14 +68,7 @@ func TestACancelledJobsSecondSignalDoesNotEndItAtOnce(t *testing.T) {
 
 func TestInterrupt_SurvivesAHangupAndAClosedPipe(t *testing.T) {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP) // the child must not inherit nohup
-	cmd := exec.CommandContext(t.Context(), "interrupted")
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
+	cmd, out := startInterrupted(t)
 	bufio.NewScanner(out).Scan() // ready
 	if err := errors.Join(out.Close(), cmd.Process.Signal(syscall.SIGHUP), cmd.Process.Signal(syscall.SIGUSR1), cmd.Wait()); err != nil {
 		t.Error(err)

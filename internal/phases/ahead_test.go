@@ -7,8 +7,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -80,7 +82,7 @@ func TestGoesAhead_OvertakesABlockedBatch(t *testing.T) {
 			next := restartorder.NextStep(b.s, tt.snap, inventory(), restartorder.Ahead{})
 			v := gates.View{Snapshot: tt.snap, Settings: GateSettings(migration(), testCluster, tt.snap, nil), Phase: cluster.Initial, Now: moment,
 				Step: &gates.Step{ID: next.Step.ID, Kind: plan.Roll, Batch: next.Step.Batch}}
-			j, memory := gates.Judge(gates.Memory{}, v, Sets(b.s, tt.snap, inventory(), restartorder.Ahead{}, 3))
+			j, memory := gates.Judge(gates.Memory{}, v, Sets(b.s, tt.snap, inventory(), restartorder.Ahead{}, config.Gates{GoodPolls: 3}, traffic.Summary{}))
 			v.Memory = memory
 			got := restartorder.GoesAhead(b.s, inventory(), v, j)
 			tt.want.Why = tt.why

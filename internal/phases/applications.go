@@ -13,24 +13,21 @@ import (
 // IncidentSet holds nothing. It gives the incidents of applications a verdict, which an override needs.
 const IncidentSet = "applications"
 
-// Soaking reports whether the soak clock can run.
-func Soaking(s record.State) bool { return soaking(s) }
-
-// WithApplicationGates adds the gates about the user's applications. Plans do not store them, so an
+// withApplicationGates adds the gates about the user's applications. Plans do not store them, so an
 // application can be marked as critical while a plan runs. step is the open or next one.
-func WithApplicationGates(sets []gates.Set, s record.State, step plan.Step, limits config.Gates, apps traffic.Summary) []gates.Set {
+func withApplicationGates(sets []gates.Set, s record.State, step plan.Step, limits config.Gates, apps traffic.Summary) []gates.Set {
 	add := func(key, gate string) {
 		if i := slices.IndexFunc(sets, func(set gates.Set) bool { return set.Key == key }); i >= 0 {
 			sets[i].Gates = append(slices.Clip(sets[i].Gates), gate)
 		}
 	}
-	if NeedsGateCommand(s, step, limits) {
+	if NeedsGateCommand(s, step, limits) && !Paused(s) {
 		add(gates.StepKey(step.ID, "before"), gates.OwnCommand)
 	}
-	if limits.CommandInSoak && soaking(s) {
+	if limits.CommandInSoak && s.Soaking() {
 		add(SoakSet, gates.OwnCommand)
 	}
-	if len(apps.Critical) > 0 && soaking(s) {
+	if len(apps.Critical) > 0 && s.Soaking() {
 		add(SoakSet, gates.CriticalApplications)
 	}
 	if len(apps.Critical) > 0 && canWaitForApplications(s, step) {
@@ -42,7 +39,10 @@ func WithApplicationGates(sets []gates.Set, s record.State, step plan.Step, limi
 			shown.Gates = append(shown.Gates, gate)
 		}
 	}
-	return append(sets, shown)
+	if len(shown.Gates) > 0 {
+		sets = append(sets, shown)
+	}
+	return sets
 }
 
 // NeedsGateCommand is also true if the command was configured after the approval.
@@ -53,7 +53,7 @@ func NeedsGateCommand(s record.State, step plan.Step, limits config.Gates) bool 
 
 // canWaitForApplications is false for what may be the application's remedy, or is unsafe when half done.
 func canWaitForApplications(s record.State, step plan.Step) bool {
-	if s.Run == nil || !step.AffectsClients() || len(s.StoppedByUs()) > 0 {
+	if s.Run == nil || Paused(s) || !step.AffectsClients() || len(s.StoppedByUs()) > 0 {
 		return false
 	}
 	repairs := s.Run.Plan.Revert || s.Run.Plan.Suspends() || s.Adopting()

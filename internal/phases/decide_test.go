@@ -8,7 +8,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -207,7 +209,7 @@ func TestAnOpenedStepIsJudgedAgainBeforeItsFirstStop(t *testing.T) {
 	if d := Decide(b.s, look(cluster.Initial, gates.StepKey("roll-broker-3", "before")), moment); d.Verb != Act {
 		t.Errorf("with passing gates decided %s (%s), want act", d.Verb, d.Why)
 	}
-	sets := Sets(b.s, provisioned(), inventory(), restartorder.Ahead{}, 3)
+	sets := Sets(b.s, provisioned(), inventory(), restartorder.Ahead{}, config.Gates{GoodPolls: 3}, traffic.Summary{})
 	if !slices.ContainsFunc(sets, func(s gates.Set) bool { return s.Key == gates.StepKey("roll-broker-3", "before") && len(s.Gates) > 5 }) {
 		t.Error("the gates before the opened step are not judged")
 	}

@@ -5,8 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
 	"migrator/internal/phases/restartorder"
@@ -112,7 +114,7 @@ func TestTheLastBatchOfLoadWaitsForEveryOtherBroker(t *testing.T) {
 		t.Error("the last batch does not wait for the other brokers")
 	}
 	b.opened("roll-broker-2")
-	sets := Sets(b.s, heldBy(2), inventory(), restartorder.Ahead{}, 3)
+	sets := Sets(b.s, heldBy(2), inventory(), restartorder.Ahead{}, config.Gates{GoodPolls: 3}, traffic.Summary{})
 	if !slices.ContainsFunc(sets, func(s gates.Set) bool { return slices.Contains(s.Gates, gates.OthersReady) }) {
 		t.Error("the opened last batch is not judged again for the other brokers")
 	}
@@ -147,7 +149,7 @@ func TestWhatIsJudgedFollowsWhatIsAwaited(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			var got []string
-			for _, set := range Sets(tt.s, heldBy(2), inventory(), restartorder.Ahead{}, 3) {
+			for _, set := range Sets(tt.s, heldBy(2), inventory(), restartorder.Ahead{}, config.Gates{GoodPolls: 3}, traffic.Summary{}) {
 				got = append(got, set.Key)
 			}
 			if !slices.Equal(got, tt.want) {

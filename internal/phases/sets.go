@@ -3,8 +3,10 @@ package phases
 import (
 	"slices"
 
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -29,8 +31,14 @@ func EnterKey(name string) string { return "enter/" + name }
 
 // Sets lists what must be judged now: the guards of every round, and what the
 // open or next step, or the offered plan, needs. All of it, every time.
-func Sets(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead restartorder.Ahead, needGood int) []gates.Set {
-	sets := []gates.Set{{Key: WatchSet, Blocks: "everything", Need: 1, Gates: watchGates(s)}}
+func Sets(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead restartorder.Ahead, limits config.Gates, apps traffic.Summary) []gates.Set {
+	sets, step := migrationSets(s, snap, inv, ahead, limits.GoodPolls)
+	return withApplicationGates(sets, s, step, limits, apps)
+}
+
+// migrationSets also returns the open or next step, if there is one.
+func migrationSets(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead restartorder.Ahead, needGood int) (sets []gates.Set, step plan.Step) {
+	sets = []gates.Set{{Key: WatchSet, Blocks: "everything", Need: 1, Gates: watchGates(s)}}
 	if s.Phase.Index() >= cluster.Load.Index() && s.Phase != cluster.Finalize {
 		sets = append(sets, gates.Set{Key: RevertSet, Blocks: "a safe revert", Gates: []string{gates.WayBack}, Need: 1})
 	}
@@ -38,23 +46,25 @@ func Sets(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead rest
 		sets = append(sets, gates.Set{Key: SoakSet, Blocks: "the approved plan finalize", Gates: catalog.Soak(), Need: 1})
 	}
 	if s.Phase == "" && snap.UnderWay(inv.Brokers) { // the gates of initial would advise discarding the quorum
-		return sets
+		return sets, step
 	}
 	if s.Run == nil {
-		return append(sets, offerSets(s, snap.Migrated(), needGood)...)
+		return append(sets, offerSets(s, snap.Migrated(), needGood)...), step
 	}
-	if step, ok := s.OpenStep(); ok {
+	step, open := s.OpenStep()
+	if open {
 		sets = append(sets, gates.Set{Key: gates.StepKey(step.ID, "done"), Blocks: "the end of step " + step.ID, Gates: doneOf(s, step, snap, inv), Need: needOf(step, needGood)})
 		if awaitsBefore(s, step) {
 			sets = append(sets, gates.Set{Key: gates.StepKey(step.ID, "before"), Blocks: "step " + step.ID, Gates: restartorder.GatesBefore(s, step), Need: 1})
 		}
 	} else if next := restartorder.NextStep(s, snap, inv, ahead); next.Step != nil {
-		sets = append(sets, gates.Set{Key: gates.StepKey(next.Step.ID, "before"), Blocks: "step " + next.Step.ID, Gates: next.Before, Need: 1})
+		step = *next.Step
+		sets = append(sets, gates.Set{Key: gates.StepKey(step.ID, "before"), Blocks: "step " + step.ID, Gates: next.Before, Need: 1})
 	}
-	if soaking(s) {
+	if s.Soaking() {
 		sets = append(sets, gates.Set{Key: SoakSet, Blocks: "the soak clock", Gates: catalog.Soak(), Need: needGood})
 	}
-	return sets
+	return sets, step
 }
 
 // needOf is one good poll where no controller is left and each further one would only

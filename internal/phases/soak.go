@@ -7,7 +7,6 @@ import (
 
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
 
@@ -31,31 +30,12 @@ func (c Clock) Entry(kind record.Kind) record.Body {
 	return record.Body{Soak: &soak}
 }
 
-// soaking says that the soak's clock is under way: begun, not ended, and no
-// drill step open (from its intent to its end the drill's own limits judge).
-func soaking(s record.State) bool {
-	if s.Run == nil {
-		return false
-	}
-	begun, ended := false, false
-	for _, st := range s.Run.Plan.Steps {
-		switch st.Kind {
-		case plan.SoakBegin:
-			begun = !s.Run.Done[st.ID].IsZero() || s.Run.Open == st.ID
-		case plan.SoakEnd:
-			ended = !s.Run.Done[st.ID].IsZero()
-		}
-	}
-	open, ok := s.OpenStep()
-	return begun && !ended && !(ok && open.Kind == plan.DrillStep)
-}
-
 // Stands says whether the clock has been stopped for long enough to be told of, or
 // just began anew; known is false while no soak is under way, a drill included.
 func (c Clock) Stands(s record.State, now time.Time) (stands, known bool) {
 	paused := !c.Held.IsZero() && now.Sub(c.Held) >= journalEvery(c.Required)
 	anew := c.RestartedBecause != "" && c.Elapsed == 0 && c.LastPass.IsZero()
-	return paused || anew, soaking(s)
+	return paused || anew, s.Soaking()
 }
 
 // Account advances the soak clock by one judged snapshot. It counts only the
@@ -64,7 +44,7 @@ func (c Clock) Stands(s record.State, now time.Time) (stands, known bool) {
 // entry that journals the result now, empty for none: a soak lasts for days, so
 // only what a restart of the service needs to know is written, and a pause that lasts.
 func Account(c Clock, s record.State, j gates.Judgement, snap facts.Snapshot, maxGap time.Duration, now time.Time) (out Clock, write record.Kind) {
-	if !soaking(s) {
+	if !s.Soaking() {
 		c.LastPass = time.Time{}
 		return c, ""
 	}

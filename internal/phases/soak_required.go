@@ -19,7 +19,7 @@ func RequiredSoak(s record.State, m config.Migration) (required time.Duration, c
 	configured := m.Soak(k.Phase)
 	awaitsFinalize := s.Run == nil && s.Phase == cluster.DualWrite && k.Phase == s.Phase
 	switch {
-	case soaking(s):
+	case s.Soaking():
 		required = max(s.Run.Plan.Limits.Soak, configured)
 	case awaitsFinalize && k.Elapsed < max(configured, k.Required): // see record.State.Did
 		required = configured

@@ -4,7 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
 	"migrator/internal/phases/restartorder"
@@ -44,7 +46,7 @@ func TestTheWindowWithoutAControllerEndsWhenAMetadataWriteIsAccepted(t *testing.
 func TestStepsWithoutAControllerAreProvenByOneLook(t *testing.T) {
 	b := controllersStopped(t, true).done("stop-3002")
 	need := func(step string) int {
-		for _, set := range Sets(b.s, loaded(), inventory(), restartorder.Ahead{}, 3) {
+		for _, set := range Sets(b.s, loaded(), inventory(), restartorder.Ahead{}, config.Gates{GoodPolls: 3}, traffic.Summary{}) {
 			if set.Key == gates.StepKey(step, "done") {
 				return set.Need
 			}

@@ -14,6 +14,7 @@ import (
 	"migrator/internal/engine/observe"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
@@ -95,7 +96,7 @@ func (s *Seen) judge(m config.Migration, memory gates.Memory, want cluster.Phase
 	// Nothing is known of earlier approvals: a soak or drill that passed before counts for the service only.
 	view := gates.View{Snapshot: s.Snapshot, Settings: phases.GateSettings(m, s.ClusterID, s.Snapshot, nil), Phase: here, Onward: state.Onward, DrillsWanted: m.Drill.Kinds, Now: time.Now(), Memory: memory,
 		Soak: gates.Soak{Required: m.Soak(m.Drill.Phase)}}
-	done, memoryAfter := gates.Judge(memory, view, offlineSets(phases.Sets(state, s.Snapshot, m.Inventory(), restartorder.Ahead{}, 1)))
+	done, memoryAfter := gates.Judge(memory, view, offlineSets(phases.Sets(state, s.Snapshot, m.Inventory(), restartorder.Ahead{}, config.Gates{GoodPolls: 1}, traffic.Summary{})))
 	s.Offered, s.Holding = here, nil
 	if phases.PhaseComplete(state, done, 0) {
 		if next, ok := catalog.Next(here); ok {

@@ -11,6 +11,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
 )
@@ -86,6 +87,7 @@ func healthy() sources {
 			dynamic:       says(map[string]map[string]*string{}),
 			topicConfigs:  says(topicConfigs{}),
 			size:          says(facts.ZKSize{Topics: 1}),
+			commits:       says(facts.ZKCommits{}),
 			notices:       says(3),
 			sessions:      says([]string{}),
 			refused:       func(context.Context, facts.Snapshot) ([]string, error) { return []string{}, nil },
@@ -94,8 +96,12 @@ func healthy() sources {
 			metadata: says(facts.Metadata{ClusterID: "abc", Brokers: []facts.MetadataBroker{
 				{ID: 1, Host: "h", Port: 9001}, {ID: 2, Host: "h", Port: 9002}, {ID: 3, Host: "h", Port: 9003},
 			}}),
-			absentAt:    func(context.Context, string, int, []string) ([]string, error) { return nil, nil },
-			minISR:      forAnyTopics(says(map[string]int{"orders": 2})),
+			absentAt: func(context.Context, string, int, []string) ([]string, error) { return nil, nil },
+			minISR:   forAnyTopics(says(map[string]int{"orders": 2})),
+			endOffsets: func(context.Context, string, []*facts.Partition) ([]kafkaread.PartitionOffset, error) {
+				return nil, nil
+			},
+			groups:      func(context.Context, string, func(string) bool) (map[string]*kafkaread.Group, error) { return nil, nil },
 			reassigning: says([]facts.Reassignment{}),
 			api: func(context.Context, int32, string) (facts.API, error) {
 				return facts.API{UpdateMetadata: true}, nil

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -17,7 +18,11 @@ type kept[T any] struct {
 	first chan struct{} // closed at the end of the first read; made by refresh
 
 	discarded time.Time
+	denied    bool // the last read ended with errDenied
 }
+
+// errDenied lasts until an operator acts, so a long read is not repeated sooner for it.
+var errDenied = errors.New("permission denied")
 
 // refresh starts a new read if the newest one is older than every. It returns
 // a channel that is closed once any read has ended.
@@ -28,7 +33,7 @@ func (k *kept[T]) refresh(ctx context.Context, o *Observer, source string, every
 		k.first = make(chan struct{})
 	}
 	begun := o.deps.Now()
-	if !k.last.Known() {
+	if !k.last.Known() && !k.denied {
 		every = min(every, retryEvery) // a failure is not kept as long as an answer
 	}
 	if !k.begun.IsZero() && begun.Sub(k.begun) < every {
@@ -36,7 +41,7 @@ func (k *kept[T]) refresh(ctx context.Context, o *Observer, source string, every
 	}
 	_, started := o.running.start(ctx, source, begun, limit, func(ctx context.Context) func() {
 		v, err := ask(ctx)
-		return func() { k.finish(Fact(v, source, begun, err)) }
+		return func() { k.finish(Fact(v, source, begun, err), errors.Is(err, errDenied)) }
 	})
 	if started {
 		k.begun = begun
@@ -44,13 +49,13 @@ func (k *kept[T]) refresh(ctx context.Context, o *Observer, source string, every
 	return k.first
 }
 
-func (k *kept[T]) finish(f facts.Fact[T]) {
+func (k *kept[T]) finish(f facts.Fact[T], denied bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.last.Begun().IsZero() {
 		close(k.first)
 	}
-	k.last = f
+	k.last, k.denied = f, denied
 }
 
 // forget makes the next refresh start a read, as soon as none runs. The answer

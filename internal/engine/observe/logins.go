@@ -12,15 +12,11 @@ import (
 
 // Each check starts a JVM on every controller host, and a failed one counts toward an account lockout.
 const (
-	loginsEvery  = 10 * time.Minute
 	loginsSoon   = 30 * time.Second
 	loginsSource = "login check on the controller hosts"
 )
 
-type loginChecks struct {
-	kept[map[int32]facts.LoginCheck]
-	lastGood time.Time // the interval grows with the time since then
-}
+type loginChecks = recheck[map[int32]facts.LoginCheck]
 
 // checkLogins begins a check when one is due, and takes the last finished one.
 func (o *Observer) checkLogins(ctx context.Context, s *facts.Snapshot, want Want) {
@@ -33,14 +29,9 @@ func (o *Observer) checkLogins(ctx context.Context, s *facts.Snapshot, want Want
 		o.logins = &loginChecks{lastGood: now}
 	}
 	s.Logins = o.logins.answer(loginsSource, now)
-	seen, every := *s, loginsEvery
-	checks, known := s.Logins.Get()
+	checks, _ := s.Logins.Get()
 	failing := slices.ContainsFunc(slices.Collect(maps.Values(checks)), func(c facts.LoginCheck) bool { return len(c.Faults) > 0 || c.NotRun != "" })
-	if failing {
-		every = min(max(loginsSoon, now.Sub(o.logins.lastGood)/4), loginsEvery)
-	} else if known {
-		o.logins.lastGood = now
-	}
+	seen, every := *s, o.logins.interval(s.Logins, failing, loginsSoon, now)
 	o.logins.refresh(ctx, o, loginsSource, every, startcheck.LoginsLimit, func(ctx context.Context) (map[int32]facts.LoginCheck, error) {
 		return o.checker.Check(ctx, o.m, seen)
 	})

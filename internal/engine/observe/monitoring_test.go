@@ -21,14 +21,14 @@ func TestMonitoring_RepeatsSoonOnlyAfterAProblem(t *testing.T) {
 		}
 		o := newObserver(threeAndThree(), Deps{Monitoring: probe}, healthy())
 		for range 10 {
-			o.Round(t.Context(), Want{Monitoring: true})
+			o.Round(t.Context(), Want{Logins: true})
 			wait(t, monitoringSoon)
 		}
 		if got := checks.Load(); got != 2 {
 			t.Errorf("%d checks, want 2", got)
 		}
 		o.Round(t.Context(), Want{})
-		if o.Round(t.Context(), Want{Monitoring: true}).Monitoring.Known() {
+		if o.Round(t.Context(), Want{Logins: true}).Monitoring.Known() {
 			t.Error("a check from before a plan counts after it")
 		}
 		closed(t, o)

@@ -57,8 +57,7 @@ type Want struct {
 	Log        bool    // the metadata log; implies Quorum. Without it what was read is forgotten: the quorum is gone
 	WayBack    bool    // what a way back needs of ZooKeeper, at most a minute old
 	Preflight  bool    // the findings of preflight, at most some minutes old
-	Logins     bool    // whether the controllers can log in, at most some minutes old
-	Monitoring bool    // the nodes' metrics endpoints, at most some minutes old
+	Logins     bool    // whether the controllers can log in and the metrics endpoints answer, at most some minutes old
 	MinISR     bool    // effective min.insync.replicas, at most a minute old
 	CatchUp    bool    // how far out-of-sync replicas are behind, at most some seconds old
 	Sessions   bool    // who else is connected to ZooKeeper

@@ -3,6 +3,7 @@ package observe
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net"
 	"slices"
 	"strconv"
@@ -12,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/zkread"
@@ -172,8 +174,10 @@ func byPartition(offsets []kafkaread.PartitionOffset, topics map[string]facts.To
 
 func scanZKCommits(ctx context.Context, r *zkread.Reader) (facts.ZKCommits, error) {
 	commits := facts.ZKCommits{}
-	// Kafka leaves /consumers open to everyone. What a client has protected there, no broker writes.
 	_, err := r.Contents(ctx, "/consumers", func(z zkread.Znode) error {
+		if !z.Readable {
+			return fmt.Errorf("%w: give migrator's ZooKeeper identity the READ permission on %s and the znodes below it", errDenied, sanitize.Line(z.Path))
+		}
 		commits.Add(z.Path, z.ModifiedMs)
 		return nil
 	}, nil)

@@ -3,7 +3,9 @@ package observe
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -51,4 +53,33 @@ func TestReadOffsets_KeepsWhatIsUncertainUnknown(t *testing.T) {
 	if _, err := o.readOffsets(t.Context(), brokers[2:], partitions); err == nil {
 		t.Error("a sample without any answer is known")
 	}
+}
+
+func TestScanZKCommits_UnreadableZnodeIsUnknown(t *testing.T) {
+	const offset = "/consumers/billing/offsets/orders/0"
+	znodes := map[string]string{offset: "7"}
+	if commits, err := scanZKCommits(t.Context(), readerOf(t, znodes)); err != nil || len(commits) != 1 {
+		t.Errorf("%v, %v", commits, err)
+	}
+	for _, path := range []string{"/consumers", "/consumers/billing", offset} {
+		_, err := scanZKCommits(t.Context(), readerOf(t, znodes, path))
+		if !errors.Is(err, errDenied) || !strings.Contains(err.Error(), "READ permission on "+path+" ") {
+			t.Errorf("%s: %v", path, err)
+		}
+	}
+}
+
+func TestZKCommits_DeniedScanKeepsItsInterval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, scans := healthy(), 0
+		s.zk.commits = func(context.Context) (facts.ZKCommits, error) { scans++; return nil, errDenied }
+		o := newObserver(threeAndThree(), Deps{}, s)
+		for range 8 {
+			wantCause(t, o.Round(t.Context(), Want{ZKCommits: true}).ZKCommits.Cause(), "permission denied")
+			wait(t, zkCommitsEvery/4)
+		}
+		if closed(t, o); scans != 2 {
+			t.Errorf("%d scans, want 2", scans)
+		}
+	})
 }

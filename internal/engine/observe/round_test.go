@@ -16,7 +16,8 @@ import (
 	"migrator/internal/remote"
 )
 
-var everything = Want{Size: true, WayBack: true, Sessions: true, Files: true, Meta: true, Topics: true, Quorum: true, Log: true, MinISR: true, Preflight: true, Lines: []int32{1}}
+var everything = Want{Size: true, WayBack: true, Sessions: true, Files: true, Meta: true, Topics: true, Quorum: true, Log: true, MinISR: true, Preflight: true,
+	Offsets: true, ZKCommits: true, Logins: true, Lines: []int32{1}}
 
 func TestAHealthyClusterIsKnownInOneRound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -26,6 +27,7 @@ func TestAHealthyClusterIsKnownInOneRound(t *testing.T) {
 			Preflight: func(context.Context, config.Migration, facts.Snapshot) (facts.Preflight, error) {
 				return facts.Preflight{}, nil
 			},
+			Monitoring: func(context.Context, config.Migration, facts.Snapshot) []facts.NodeMetrics { return nil },
 		}, s)
 		if _, err := o.MarkLogs(t.Context(), []int32{1}); err != nil {
 			t.Fatal(err)
@@ -38,7 +40,7 @@ func TestAHealthyClusterIsKnownInOneRound(t *testing.T) {
 			t.Errorf("two rounds took %s although nobody was slow", d)
 		}
 		for name, cause := range unknowns(snapshot) {
-			if !slices.Contains([]string{"CanaryStats", "Own", "Driver", "Writable", "DeletingSince", "CatchUp", "OldClients", "Monitoring", "Offsets", "ZKCommits", "Logins"}, name) {
+			if !slices.Contains([]string{"CanaryStats", "Own", "Driver", "Writable", "DeletingSince", "CatchUp", "OldClients"}, name) {
 				t.Errorf("%s is unknown: %s", name, cause)
 			}
 		}

@@ -20,7 +20,7 @@ func readSettings(t *testing.T, znodes map[string]string) (kraftlog.Settings, er
 	return settings, err
 }
 
-func readerOf(t *testing.T, znodes map[string]string) *zkread.Reader {
+func readerOf(t *testing.T, znodes map[string]string, hidden ...string) *zkread.Reader {
 	t.Helper()
 	s, err := zkfake.Start()
 	if err != nil {
@@ -29,6 +29,9 @@ func readerOf(t *testing.T, znodes map[string]string) *zkread.Reader {
 	t.Cleanup(s.Close)
 	for path, data := range znodes {
 		s.Put(path, []byte(data))
+	}
+	for _, path := range hidden {
+		s.Hide(path)
 	}
 	r, err := zkread.Open(s.Addr(), 6*time.Second, zkread.Login{})
 	if err != nil {

@@ -18,10 +18,12 @@ func warnsOfApplication(s status.Status) bool {
 	return slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == status.ApplicationStopped })
 }
 
+func hasSteadyGroup(s status.Status) bool { return s.Applications != nil && s.Applications.Groups == 1 }
+
 func (f *fork) learnApplication(critical ...string) {
 	f.c.StartApplication()
 	f.restart(func(m *config.Migration) { m.Gates.CriticalGroups = critical })
-	f.expect("a steady group", func(s status.Status) bool { return s.Applications != nil && s.Applications.Groups == 1 })
+	f.expect("a steady group", hasSteadyGroup)
 }
 
 func (f *fork) hangAtFirstRestart() {
@@ -113,6 +115,23 @@ func TestApplications(t *testing.T) {
 			f.restart(func(m *config.Migration) { m.Gates.Command = []string{"check"} })
 			f.stopsNothing(func() { f.give(orchestrate.Resume) })
 			f.expect("the advice", func(s status.Status) bool { return strings.HasPrefix(s.Story.ToDo, "Fix gates.command") })
+		},
+		"a pause keeps the override of gates.command in a soak": func(f *fork) {
+			f.reach(isOffered("dual-write"))
+			var exit atomic.Int32
+			exit.Store(1)
+			f.c.SetGateCommand(func([]int32) (int, string) { return int(exit.Load()), "consumer lag" })
+			f.restart(func(m *config.Migration) { m.Gates.Command, m.Gates.CommandInSoak = []string{"check"}, true })
+			f.approve("ann", time.Time{})
+			f.expect("the soak", soaks)
+			f.override(gates.OwnCommand)
+			if f.give(orchestrate.Pause); len(f.m.Status().Overrides) != 1 {
+				f.t.Fatal("the pause ended the override")
+			}
+			exit.Store(0)
+			if s := f.expect("the end of the override", func(s status.Status) bool { return len(s.Overrides) == 0 }); !soaks(s) {
+				f.t.Errorf("the override outlasted its fault: %+v", s.Story)
+			}
 		},
 		"gates.command pauses the soak": func(f *fork) {
 			f.reach(isOffered("dual-write"))

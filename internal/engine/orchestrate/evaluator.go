@@ -108,12 +108,8 @@ func (e *evaluator) judge() {
 }
 
 func (e *evaluator) gateSets() []gates.Set {
-	sets := append(phases.Sets(e.rec.state, e.Snapshot, e.rec.inv, e.Ahead, e.cfg.Gates.GoodPolls), e.Course.Sets(e.rec.state, e.cfg.Gates.GoodPolls)...)
-	if len(e.Traffic.Critical)+len(e.Traffic.Incidents)+len(e.cfg.Gates.Command) == 0 {
-		return sets
-	}
-	step, _, _ := e.upcomingStep()
-	return phases.WithApplicationGates(sets, e.rec.state, step, e.cfg.Gates, e.Traffic)
+	sets := phases.Sets(e.rec.state, e.Snapshot, e.rec.inv, e.Ahead, e.cfg.Gates, e.Traffic)
+	return append(sets, e.Course.Sets(e.rec.state, e.cfg.Gates.GoodPolls)...)
 }
 
 // leaveZooKeeper removes the dependency on ZooKeeper from the snapshot of a finished migration.

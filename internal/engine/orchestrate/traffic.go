@@ -51,10 +51,10 @@ func (e *evaluator) restoreTraffic(predecessor *Machine) {
 		e.Traffic = e.watch.Summary()
 		return
 	}
-	s := e.rec.state
+	s, brokers := e.rec.state, cluster.IDs(e.rec.inv.Brokers)
 	for _, id := range slices.SortedFunc(maps.Keys(s.Restarts), func(a, b int32) int { return cmp.Or(s.Restarts[a].Compare(s.Restarts[b]), cmp.Compare(a, b)) }) {
-		if batch := []int32{id}; slices.Contains(cluster.IDs(e.rec.inv.Brokers), id) {
-			e.watch.Note(traffic.Disturbance{Kind: traffic.BrokerRestart, Nodes: batch, From: s.Restarts[id], To: s.Restarts[id]})
+		if slices.Contains(brokers, id) {
+			e.watch.Note(traffic.Disturbance{Kind: traffic.BrokerRestart, Nodes: []int32{id}, From: s.Restarts[id], To: s.Restarts[id]})
 		}
 	}
 	e.watchTraffic(e.deps.Now()) // for the open step
@@ -79,40 +79,63 @@ func (e *evaluator) restoreTraffic(predecessor *Machine) {
 const (
 	incidentsEvery = 30 * time.Second
 	baselineEvery  = 10 * time.Minute
+	baselineRetry  = time.Minute
 )
 
 // trafficLog journals the state of the applications, for the report and for the next service.
 type trafficLog struct {
 	eval    *evaluator
 	written time.Time
+	failed  time.Time // when a baseline could not be saved
 }
 
 // record writes an entry if one is due. With flush, any change is.
 func (l *trafficLog) record(flush bool) {
 	e := l.eval
 	s, now := e.rec.state, e.deps.Now()
-	last, next := *cmp.Or(s.Traffic, &record.Traffic{}), record.Traffic{Summary: e.Traffic}
+	e.watch.Dismiss(s.Dismissed) // no further poll may follow the override
+	last, next := *cmp.Or(s.Traffic, &record.Traffic{}), record.Traffic{Summary: e.watch.Summary()}
 	size := func(t record.Traffic) int { return t.Groups + t.Topics + t.Denied }
 	needsBaseline := now.Sub(e.watch.DisturbedUntil()) <= traffic.Aftermath || s.Run != nil && now.Sub(s.Run.Approved) <= traffic.Aftermath
 	waited := func(d time.Duration) bool { return flush || now.Sub(l.written) >= d }
 	incidentsDue := !slices.EqualFunc(last.Incidents, next.Incidents, sameIncident) && (needsBaseline && waited(incidentsEvery) || waited(baselineEvery))
 	countsDue := needsBaseline && (size(next) > size(last)*11/10 || size(next) != size(last) && waited(baselineEvery))
 	due := incidentsDue || countsDue || needsBaseline != (last.Baseline != "")
-	if !due || size(next) == 0 || !e.Snapshot.Offsets.Known() || !e.lock.Owned(s, e.Judgement) {
+	if !e.Snapshot.Offsets.Known() { // a new service knows the incidents, but has not counted the applications
+		due, needsBaseline = incidentsDue, needsBaseline || last.Baseline != ""
+		next.Groups, next.Topics, next.Denied = max(next.Groups, last.Groups), max(next.Topics, last.Topics), max(next.Denied, last.Denied)
+		next.Learning = next.Learning && last.Learning
+	}
+	if !due || size(next) == 0 || !e.lock.Owned(s, e.Judgement) {
 		return
 	}
 	if needsBaseline {
-		data, err := json.Marshal(e.watch.Baseline())
-		if err == nil {
-			next.Baseline, err = e.deps.Blobs.Put(data)
-		}
-		if err != nil {
-			e.deps.Log.Warn("cannot save the list of steady applications", "cluster", e.cfg.Name, "error", err.Error())
+		saved := l.saveBaseline(now)
+		if saved == "" && !incidentsDue {
 			return
 		}
+		next.Baseline = cmp.Or(saved, last.Baseline)
 	}
 	l.written = now
 	e.rec.append(record.KindTraffic, service, record.Body{Traffic: &next})
+}
+
+// saveBaseline returns the hash of the blob, or nothing after a recent failure.
+func (l *trafficLog) saveBaseline(now time.Time) (sha string) {
+	if now.Sub(l.failed) < baselineRetry {
+		return ""
+	}
+	e := l.eval
+	data, err := json.Marshal(e.watch.Baseline())
+	if err == nil {
+		sha, err = e.deps.Blobs.Put(data)
+	}
+	if err != nil {
+		l.failed = now
+		e.deps.Log.Warn("cannot save the list of steady applications", "cluster", e.cfg.Name, "error", err.Error())
+		return ""
+	}
+	return sha
 }
 
 func sameIncident(a, b traffic.Incident) bool {

@@ -18,7 +18,7 @@ func (e *evaluator) view(now time.Time) gates.View {
 	v.Rehearsals, v.Znodes = e.rec.state.Rehearsals, e.rec.state.ZnodeHistory()
 	v.Edits, v.ApprovalWaits = e.Edits, e.rec.state.UnusedApproval().Plan != ""
 	v.Unadopted = e.Course.Adoption != nil || e.rec.state.Adopting()
-	v.Soaking, v.Traffic, v.DisturbedUntil = phases.Soaking(e.rec.state), e.Traffic, e.watch.DisturbedUntil()
+	v.Soaking, v.Traffic, v.DisturbedUntil = e.rec.state.Soaking(), e.Traffic, e.watch.DisturbedUntil()
 	v.Shape, v.ShapeKnown = e.shape()
 	if e.rec.state.Soak == nil || e.rec.state.Soak.Phase != e.cfg.Drill.Phase {
 		v.Soak.Elapsed, v.Soak.Running = 0, false

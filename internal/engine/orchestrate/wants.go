@@ -149,7 +149,6 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		w.Headless = slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes}, step.Kind)
 	}
 	w.Logins = e.beforeLoad() && e.Course.Adoption == nil
-	w.Monitoring = w.Logins
 	w.Topics = w.Topics || w.Logins
 	if e.awaitsScan() { // the gate needs a scan from after the previous action
 		w.Topics, w.TopicsSoon = true, w.TopicsSoon || e.Snapshot.ZKTopics.Begun().Before(e.rec.state.Run.LastEffect)
@@ -165,7 +164,7 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		w.Topics = true // a topic config or a quota may be the cause of the fault
 	}
 	w.Settings, w.Own = e.staleConfigBrokers(), e.gateCommandBatch()
-	if inSoak := e.cfg.Gates.CommandInSoak && phases.Soaking(e.rec.state); inSoak || len(w.Own) > 0 {
+	if inSoak := e.cfg.Gates.CommandInSoak && e.rec.state.Soaking(); inSoak || len(w.Own) > 0 {
 		w.OwnEnv = planner.GateVariables(planner.HookEnv(e.cfg, e.rec.state.Run.Plan), inSoak)
 	}
 	w.Offsets = !e.rec.state.Finished

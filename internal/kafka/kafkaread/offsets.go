@@ -2,7 +2,6 @@ package kafkaread
 
 import (
 	"context"
-	"encoding/base64"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -116,7 +115,7 @@ func (n *node) fetchOffsets(ctx context.Context, names []string, into map[string
 		}
 		g.Read, g.Denied = answer.ErrorCode == 0, answer.ErrorCode == kerr.GroupAuthorizationFailed.Code
 		for _, topic := range answer.Topics {
-			id := base64.RawURLEncoding.EncodeToString(topic.TopicID[:])
+			id := uuidText(topic.TopicID)
 			for _, p := range topic.Partitions {
 				g.Offsets = append(g.Offsets, PartitionOffset{topic.Topic, id, p.Partition, p.Offset})
 			}

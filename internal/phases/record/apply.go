@@ -64,6 +64,9 @@ func (s *State) apply(e Event) error {
 		if s.Run != nil && s.Run.Plan.Revert { // its override does not end with the fault
 			return nil
 		}
+		if s.Soaking() { // gates.command keeps running
+			return nil
+		}
 		// gates.command does not run during a pause, so the end of its fault would go unnoticed.
 		return s.endOverride(OverrideEnded{Gate: gates.OwnCommand})
 	case KindResumed:

@@ -1,8 +1,11 @@
 package findings
 
 import (
+	"slices"
+	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
@@ -22,8 +25,17 @@ func (l *look) findZKCommits(oldest, newest time.Duration) {
 		return
 	}
 	commits, now := facts.ZKCommits{}, l.s.Tree.Begun()
+	var unreadable []string
 	for path, z := range tree.nodes {
-		commits.Add(path, z.ModifiedMs)
+		if z.Readable {
+			commits.Add(path, z.ModifiedMs)
+		} else if strings.HasPrefix(path+"/", "/consumers/") {
+			unreadable = append(unreadable, path)
+		}
+	}
+	if slices.Sort(unreadable); len(unreadable) > 0 {
+		l.unsure("migrator may not read "+humanize.List(unreadable, 5),
+			"Give migrator's ZooKeeper identity the READ permission on all znodes under /consumers. Keep their existing ACL entries, because setAcl replaces the whole list.")
 	}
 	for _, group := range commits.Since(now.Add(-oldest)) {
 		seen := "last commit at " + at(commits[group].UnixMilli())
