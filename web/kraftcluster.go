@@ -51,6 +51,11 @@ func kraftCluster(r quorum.Report, now time.Time) KRaftCluster {
 // KRaftClusterPage is the only page of such a cluster.
 type KRaftClusterPage struct {
 	Frame
+	Diagnosis
+}
+
+// Diagnosis is a report as both quorum pages show it.
+type Diagnosis struct {
 	Cluster     KRaftCluster
 	Controllers []ControllerRow
 	Brokers     string
@@ -65,13 +70,19 @@ type ControllerRow struct {
 
 // NewKRaftClusterPage shows a report.
 func NewKRaftClusterPage(r quorum.Report, now time.Time) KRaftClusterPage {
-	c := kraftCluster(r, now)
-	out := KRaftClusterPage{Cluster: c, Command: "migrator quorum status " + r.Name,
-		Frame: Frame{Title: r.Name, Again: c.URL, RefreshSeconds: 3, Tone: c.Quorum.Tone, Word: string(r.Health.Verdict), News: c.Quorum.Lead}}
+	d := newDiagnosis(r, now)
+	c := d.Cluster
+	return KRaftClusterPage{Frame{Title: r.Name, Again: c.URL, RefreshSeconds: 3, Tone: c.Quorum.Tone, Word: string(r.Verdict), News: c.Quorum.Lead}, d}
+}
+
+func newDiagnosis(r quorum.Report, now time.Time) Diagnosis {
+	out := Diagnosis{Cluster: kraftCluster(r, now), Command: "migrator quorum status " + r.Name}
 	for _, controller := range r.Health.Controllers {
 		row := ControllerRow{controller, "fail"}
 		if controller.Alive {
 			row.Tone = "pass"
+		} else if controller.Planned {
+			row.Tone = "running"
 		}
 		out.Controllers = append(out.Controllers, row)
 	}

@@ -132,7 +132,7 @@ func renderAllPages(t *testing.T) map[string]string {
 		"preflight":     renderPage(t, "preflight-page", NewPreflightPage(wait, facts.Known(samplePreflight(), "survey", now.Add(-time.Minute)), nil, now)),
 		"all":           renderPage(t, "all-page", NewClusterListPage([]status.Status{wait, migrating, stuck(), finalize}, ClusterFilter{}, now)),
 		"report":        renderPage(t, "report-page", reportPage(t, migrating)),
-		"quorum":        renderPage(t, "quorum-page", NewQuorumPage(stuck(), nil, now)),
+		"quorum":        renderPage(t, "quorum-page", quorumPage(stuck(), nil)),
 		"drill":         renderPage(t, "drill-page", NewDrillPage(wait, nil, now)),
 	}
 }

@@ -8,15 +8,15 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/quorum"
 )
 
 // QuorumPage shows the controller quorum. Recovery stays on the command line.
 type QuorumPage struct {
 	Still
-	Quorum            *Verdict
+	Diagnosis         *Diagnosis // nil while no controller is meant to run
 	Voters, Observers []Node
 	ObserverNote      string
-	Command           string
 }
 
 // maxObservers are listed, those furthest behind first.
@@ -24,10 +24,7 @@ const maxObservers = 20
 
 // NewQuorumPage lists the voters, and the brokers that fetch the metadata log.
 func NewQuorumPage(s status.Status, notice *Notice, now time.Time) QuorumPage {
-	out := QuorumPage{Still: newSubpage(s, "/quorum", notice, now), Command: "migrator quorum status " + s.Name}
-	if s.Quorum != nil {
-		out.Quorum = verdict(*s.Quorum)
-	}
+	out := QuorumPage{Still: newSubpage(s, "/quorum", notice, now)}
 	for _, n := range s.Nodes {
 		if n.Role == cluster.Controller {
 			out.Voters = append(out.Voters, node(s, n, now))
@@ -42,4 +39,17 @@ func NewQuorumPage(s status.Status, notice *Notice, now time.Time) QuorumPage {
 		out.Observers = out.Observers[:maxObservers]
 	}
 	return out
+}
+
+// AddDiagnosis shows the verdict of the last poll until diagnose returns a report.
+func (p *QuorumPage) AddDiagnosis(s status.Status, diagnose func(name string) *quorum.Report, now time.Time) {
+	if slices.ContainsFunc(s.Nodes, needsDiagnosis) || s.Phase == nil {
+		polled := cmp.Or(s.Quorum, &quorum.Summary{Verdict: quorum.Unknown, Headline: "The first check is running."})
+		report := cmp.Or(diagnose(s.Name), &quorum.Report{Name: s.Name, Health: quorum.Health{Summary: *polled}})
+		p.Diagnosis = new(newDiagnosis(*report, now))
+	}
+}
+
+func needsDiagnosis(n status.Node) bool {
+	return n.Role == cluster.Controller && (!n.Idle || n.Mode != nil)
 }

@@ -108,11 +108,3 @@ func showSimulatedPlan(cmd *cobra.Command, seen demo.Inspection) error {
 		return printPlan(out, s.Name, s.Plan, isSet(cmd, "all"))
 	}
 }
-
-func showSimulatedQuorum(cmd *cobra.Command, seen demo.Inspection) error {
-	q, phase := seen.Quorum, seen.Status.Phase
-	if !isSet(cmd, "json") && q.Health.Alive+len(q.ToDo) == 0 && (phase == nil || *phase == cluster.Initial) {
-		return printText(cmd.OutOrStdout(), q.Name+" has no controller quorum yet. The plan initial starts it.\n")
-	}
-	return healthDoc{Name: q.Name, At: q.At, Health: q.Health, ToDo: q.ToDo, simulated: true}.show(cmd.OutOrStdout(), isSet(cmd, "json"))
-}

@@ -63,11 +63,7 @@ func (r *repair) announceStart(ctx context.Context, run *recoveryrun.Run) (annou
 func (r *repair) nextAfterFailure(run *recoveryrun.Run) string {
 	text := ""
 	if recovery.Abortable(run.Plan, len(run.Details)) {
-		text = r.target.abortHint() + " "
+		text = r.target.checker().AbortHint() + " "
 	}
 	return text + fmt.Sprintf("To resume, run `migrator quorum %s %s`.", recovery.Command(run.Plan.Verb), r.target.selector)
-}
-
-func (t quorumTarget) abortHint() string {
-	return fmt.Sprintf("To restore the backups and plan again, run `migrator quorum recover %s --abort`.", t.selector)
 }

@@ -181,7 +181,7 @@ func (r *repair) run() error {
 		r.printProgress(fmt.Sprintf("Resuming plan %s, which %s approved at %s.", last.Plan.Digest, last.By, last.At.UTC().Format(time.RFC3339)))
 		return r.resume(j)
 	case last.Open() && recovery.Abortable(last.Plan, len(last.Details)):
-		fmt.Fprintf(r.cmd.ErrOrStderr(), "--replan does not undo the unfinished recovery %s. %s\n", last.Plan.Digest, r.target.abortHint())
+		fmt.Fprintf(r.cmd.ErrOrStderr(), "--replan does not undo the unfinished recovery %s. %s\n", last.Plan.Digest, r.target.checker().AbortHint())
 	}
 	p, err := r.plan()
 	if err != nil {

@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -12,28 +11,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/datadir/journal"
-	"migrator/internal/engine/recoveryrun"
+	"migrator/internal/engine/diagnosis"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/recovery"
 )
 
 // healthDoc is the output of `quorum status --json`.
-type healthDoc struct {
-	Name string    `json:"name,omitempty"`
-	At   time.Time `json:"at"`
-	quorum.Health
-	ToDo []string `json:"to_do"`
-	// Unfinished is true if a recover, rejoin or replace plan has steps left.
-	Unfinished bool `json:"unfinished"`
-	// BeforeCut is the last position that `quorum watch` recorded before the quorum lost committed
-	// metadata.
-	BeforeCut *recovery.Seen `json:"before_cut,omitempty"`
-	// ForkedBrokers have metadata records that a recovery has dropped.
-	ForkedBrokers []recovery.Fork `json:"forked_brokers,omitempty"`
-
-	simulated bool // the demo does not check brokers
-}
+type healthDoc struct{ diagnosis.Result }
 
 func newQuorumStatusCommand() *cobra.Command {
 	var f quorumFlags
@@ -41,11 +24,16 @@ func newQuorumStatusCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status [NAME]",
 		Short: "show whether the quorum commits, which controllers are missing, and what to do",
-		Long: `status queries each controller directly. The quorum works only if its high watermark
+		Long: `status queries each controller. The quorum works only if its high watermark
 advances within 10 seconds. With a migrations.yaml, status also inspects the hosts of
 missing controllers: it checks whether each may be started, and reads the cause from its
 server log. While the metadata log is short, it also examines the brokers' copies to
 detect a quorum that was wiped.
+
+If a running service has the cluster, the service performs the check, and you need no
+access to the nodes. Otherwise this host performs it. It also does so with --config, --data
+or --controllers, and if watch or a recovery has left records in your data directory.
+--server always uses the service.
 
 Healthy also requires that running KRaft brokers follow the leader within 20 seconds, and
 that the voters of a dynamic quorum advertise usable addresses.
@@ -58,21 +46,17 @@ unreachable, or unknown.`,
 		Example: "  migrator quorum status payments\n  migrator quorum status --controllers c1:9093,c2:9093,c3:9093 --brokers b1:9092",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			t, err := f.target(cmd, args)
+			doc, err := f.diagnose(cmd, args)
 			if err != nil {
 				return err
 			}
-			doc, err := t.health(cmd.Context())
-			if err != nil {
-				return err
-			}
-			t.applyJournal(&doc)
 			return doc.show(cmd.OutOrStdout(), asJSON)
 		},
 	}
 	f.addNameOrAddressFlags(cmd)
 	jsonFlag(cmd, &asJSON)
-	return orSimulated(cmd, showSimulatedQuorum)
+	serverFlag(cmd)
+	return cmd
 }
 
 func (d healthDoc) show(w io.Writer, asJSON bool) (err error) {
@@ -87,81 +71,13 @@ func (d healthDoc) show(w io.Writer, asJSON bool) (err error) {
 	return err
 }
 
+func (t quorumTarget) checker() diagnosis.Checker {
+	return diagnosis.Checker{Cluster: t.cluster, Source: t.reader, Selector: t.selector, Dir: t.dir}
+}
+
 func (t quorumTarget) health(ctx context.Context) (healthDoc, error) {
-	return t.healthAfter(ctx, t.loadLastSeen())
-}
-
-// loadLastSeen returns the position that `quorum watch` last recorded. An unreadable file does not
-// fail a health check; a recovery reports the error.
-func (t quorumTarget) loadLastSeen() *recovery.Seen {
-	if t.dir == "" {
-		return nil
-	}
-	seen, _ := recoveryrun.LastSeen(t.dir)
-	return seen
-}
-
-// healthAfter checks the quorum and compares it with an earlier position, because a wiped quorum
-// looks healthy in isolation.
-func (t quorumTarget) healthAfter(ctx context.Context, earlier *recovery.Seen) (healthDoc, error) {
-	h, err := t.reader.Health(ctx)
-	doc := t.compareWithLastSeen(h, earlier)
-	t.addForks(ctx, &doc)
-	return doc, err
-}
-
-func (t quorumTarget) compareWithLastSeen(h quorum.Health, earlier *recovery.Seen) healthDoc {
-	doc := healthDoc{Name: t.cluster.Name, At: time.Now().UTC(), Health: h, ToDo: h.ToDo(t.selector, t.cluster)}
-	if !doc.isAdvancing() {
-		return doc
-	}
-	if previous := doc.position().After(earlier).BeforeCut; previous != nil {
-		if doc.BeforeCut = previous; h.Verdict != quorum.HistoryCut {
-			doc.Health = h.Cut(fmt.Sprintf("at %s the quorum had reached offset %d in epoch %d, and its offset has decreased since", previous.At.Format(time.RFC3339), previous.HighWatermark, previous.Epoch))
-		}
-		if doc.ToDo = doc.Health.ToDo(t.selector, t.cluster); t.dir != "" {
-			doc.ToDo = append(doc.ToDo, "To end this alarm without a recovery, also stop `migrator quorum watch`, and remove "+recoveryrun.SeenFile(t.dir)+".")
-		}
-	}
-	return doc
-}
-
-// isAdvancing reports whether a single leader is committing, even if to a wiped metadata log.
-func (d healthDoc) isAdvancing() bool {
-	return d.Leader != nil && d.Leader.Moves && d.Verdict != quorum.TwoLeaders
-}
-
-// position returns the state to record for a quorum that is advancing.
-func (d healthDoc) position() recovery.Seen {
-	seen := recovery.Seen{Epoch: d.Leader.Epoch, HighWatermark: d.Leader.HighWatermark, Voters: d.VoterIDs(), At: d.At, BeforeCut: d.BeforeCut}
-	for _, c := range d.Controllers {
-		if c.Address != "" {
-			seen.Addresses = append(seen.Addresses, c.Address)
-		}
-	}
-	return seen
-}
-
-// applyJournal replaces the advice while a plan is unfinished. A plan stops controllers on purpose,
-// so the usual advice would be wrong.
-func (t quorumTarget) applyJournal(doc *healthDoc) {
-	if t.dir == "" {
-		return
-	}
-	switch run, err := recoveryrun.Peek(t.dir); {
-	case errors.Is(err, journal.ErrLocked):
-		doc.Unfinished, doc.ToDo = true, []string{"A `migrator quorum recover`, `rejoin` or `replace` is running on this host. Wait for it to finish, and do not start any node unless it asks for that."}
-	case err != nil:
-		doc.ToDo = append(doc.ToDo, "Could not check for an unfinished recovery: "+err.Error())
-	case run.Open():
-		doc.Unfinished, doc.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stopped at %s. Do not start any node unless the step asks for it. To resume, run `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), recovery.Command(run.Plan.Verb), t.selector)}
-		if run.Failure != "" {
-			doc.ToDo = append([]string{"Fix the cause that stopped the plan: " + run.Failure}, doc.ToDo...)
-			if recovery.Abortable(run.Plan, len(run.Details)) {
-				doc.ToDo = append(doc.ToDo, t.abortHint())
-			}
-		}
-	}
+	result, err := t.checker().Check(ctx, t.checker().LastSeen())
+	return healthDoc{result}, err
 }
 
 func (d healthDoc) exitCode() int {
@@ -197,10 +113,15 @@ func (d healthDoc) text() string {
 		}
 		fmt.Fprintf(&b, "\n  leader %d, epoch %d; the high watermark %s, at %d", l.ID, l.Epoch, moves, l.HighWatermark)
 	}
-	if d.Verdict.Commits() && len(d.Brokers) == 0 && !d.simulated {
+	if d.Verdict.Commits() && len(d.Brokers) == 0 && !d.Simulated {
 		b.WriteString("\n  brokers not checked: no running KRaft broker was found")
 	} else if d.Verdict.Commits() && len(d.Brokers) > 0 {
 		fmt.Fprintf(&b, "\n  %d of %d running KRaft brokers follow the leader", len(d.Brokers)-len(quorum.Straying(d.Brokers)), len(d.Brokers))
+	}
+	if d.Simulated {
+		b.WriteString("\n  SIMULATED: this is a cluster of the running demo")
+	} else if d.ByService {
+		b.WriteString("\n  checked by the service")
 	}
 	b.WriteString("\n\n")
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
@@ -248,7 +169,7 @@ lost majority. Controllers must be able to reach each other before they are read
 			if err != nil {
 				return err
 			}
-			h = t.compareWithLastSeen(h, t.loadLastSeen()).Health
+			h = t.checker().Compare(h, t.checker().LastSeen()).Health
 			if !h.Verdict.Commits() {
 				return fmt.Errorf("not ready: %s: %s", h.Verdict, h.Headline)
 			}

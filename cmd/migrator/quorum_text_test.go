@@ -1,12 +1,14 @@
 package main
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/engine/diagnosis"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/quorum"
 	"migrator/internal/quorum/quorumread"
@@ -60,7 +62,7 @@ func TestQuorumStatus_Text(t *testing.T) {
 	} {
 		o := healthyObservation()
 		c.change(&o)
-		doc := quorumTarget{selector: "payments"}.compareWithLastSeen(quorum.Judge(o), nil)
+		doc := healthDoc{diagnosis.Checker{Selector: "payments"}.Compare(quorum.Judge(o), nil)}
 		expectQuorumText(t, doc.text(), c.want...)
 		if !slices.Equal(doc.Witnesses, o.Witnesses) {
 			t.Errorf("witnesses %v, want %v", doc.Witnesses, o.Witnesses)
@@ -68,9 +70,22 @@ func TestQuorumStatus_Text(t *testing.T) {
 	}
 }
 
+type forkedBrokers struct{}
+
+func (forkedBrokers) Health(context.Context) (quorum.Health, error) {
+	return quorum.Judge(healthyObservation()), nil
+}
+
+func (forkedBrokers) Forks(context.Context, quorum.Health) (quorumread.Forks, error) {
+	return quorumread.Forks{Found: []recovery.Fork{{Node: 6}, {Node: 7, Running: true}}}, nil
+}
+
 func TestQuorumStatus_TextOfForks(t *testing.T) {
-	doc := healthDoc{Health: quorum.Judge(healthyObservation())}
-	quorumTarget{selector: "payments"}.reportForks(&doc, quorumread.Forks{Found: []recovery.Fork{{Node: 6}, {Node: 7, Running: true}}})
+	result, err := diagnosis.Checker{Source: forkedBrokers{}, Selector: "payments"}.Diagnose(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	doc := healthDoc{result}
 	expectQuorumText(t, doc.text(), "DEGRADED", "Do not start broker 6", "Broker 7 runs on a forked history", "migrator quorum rejoin payments")
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/base/sleep"
+	"migrator/internal/engine/diagnosis"
 	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum"
 	"migrator/internal/quorum/recovery"
@@ -41,7 +42,7 @@ quorum that was wiped.
 			if w.target, err = f.target(cmd, args); err != nil {
 				return err
 			}
-			w.seen = w.target.loadLastSeen()
+			w.seen = w.target.checker().LastSeen()
 			ctx, stop := untilInterrupted(cmd)
 			defer stop()
 			if listen != "" {
@@ -75,7 +76,7 @@ type quorumWatch struct {
 	interval time.Duration
 	asJSON   bool
 
-	last       atomic.Pointer[healthDoc]
+	last       atomic.Pointer[diagnosis.Result]
 	lastLine   string
 	seen       *recovery.Seen
 	saveFailed bool // the last save failed, and the warning has been printed
@@ -89,14 +90,14 @@ func (w *quorumWatch) latest() (*quorum.Summary, time.Time) {
 }
 
 func (w *quorumWatch) poll(ctx context.Context, cmd *cobra.Command) error {
-	doc, err := w.target.healthAfter(ctx, w.seen)
+	doc, err := w.target.checker().Check(ctx, w.seen)
 	if err != nil {
 		return err
 	}
 	line := fmt.Sprintf("%s: %s.", doc.Verdict, doc.Counts())
-	if l := doc.Leader; doc.isAdvancing() {
+	if l := doc.Leader; doc.IsAdvancing() {
 		line += fmt.Sprintf(" Leader %d, epoch %d.", l.ID, l.Epoch)
-		w.seen = new(doc.position())
+		w.seen = new(doc.Position())
 		w.savePosition(ctx, cmd, *w.seen)
 	}
 	defer w.last.Store(&doc)
@@ -104,7 +105,7 @@ func (w *quorumWatch) poll(ctx context.Context, cmd *cobra.Command) error {
 		return nil
 	}
 	if w.lastLine = line; w.asJSON {
-		w.target.applyJournal(&doc)
+		w.target.checker().ApplyJournal(&doc)
 		return json.NewEncoder(cmd.OutOrStdout()).Encode(doc)
 	}
 	return printText(cmd.OutOrStdout(), doc.At.Format(time.RFC3339)+" "+line+"\n")

@@ -21,7 +21,7 @@ func Impact(unused bool) string {
 
 func (o Observation) describeImpact() string {
 	if o.Unused {
-		return "Clients are not affected: " + Impact(true) + "."
+		return "The " + Impact(true) + "."
 	}
 	return "Producers and consumers keep working with the current partition leaders, but " + Impact(false) + "."
 }

@@ -28,7 +28,7 @@ func (h Health) stoppedAsPlanned() bool {
 // manual start could undo a revert.
 func (a adviser) adviseAroundPlannedStops() []string {
 	planned := a.voters(isPlanned)
-	todo := []string{"Do not start or replace " + formatControllers(planned) + ": the migration's plans do that. `migrator status " + a.cluster.Name + "` shows the next step."}
+	todo := []string{"The migration's plans stop and start " + formatControllers(planned) + ". Intervene only when `migrator status " + a.cluster.Name + "` asks you to."}
 	if a.stoppedAsPlanned() {
 		return todo
 	}

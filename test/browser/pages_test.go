@@ -29,6 +29,15 @@ func TestPhone_ApproveAndRevert(t *testing.T) {
 		}
 	}
 
+	do(t, tab, chromedp.Navigate(s.url("/all")))
+	if width := evalJS[int](t, tab, `document.querySelector(".clusters .cell").offsetWidth`); width < 300 {
+		t.Errorf("a cluster's status is only %d px wide", width)
+	}
+	const skipLinkWorks = `{ const a = document.querySelector("a"); a.focus(); a.getBoundingClientRect().top >= 0 && a.hash === "#" + document.querySelector("main").id }`
+	if !evalJS[bool](t, tab, skipLinkWorks) {
+		t.Error("the first link is not a visible link to the content")
+	}
+
 	do(t, tab, chromedp.Navigate(s.url("/back")), chromedp.SendKeys(`input[name=confirm]`, "paymets"), chromedp.Click(`form.approve button`))
 	waitUntil(t, tab, "the dashboard rejects the mistyped name", `!!document.querySelector("section.notice")?.textContent.includes("paymets") && document.querySelector("form[action$='/revert'] [name=to]")?.value === "initial"`)
 	revert := evalJS[string](t, tab, formDigest)

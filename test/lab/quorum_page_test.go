@@ -56,6 +56,7 @@ func TestQuorumPage_FollowsAClusterWithoutZooKeeper(t *testing.T) {
 	shows(page, ">degraded<", alive(2), actions)
 	k.loseDisks(k.ids[1])
 	shows(page, "banner critical", alive(1), actions)
+	k.expectOutput([]string{"quorum", "status", "payments", "--server", "http://" + listen, "--json"}, 24, `"by_service"`, `"no-log"`)
 	shows("/", "<title>"+status.LabelCritical)
 
 	k.must(serve.Process.Signal(syscall.SIGTERM))

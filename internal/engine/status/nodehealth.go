@@ -69,6 +69,19 @@ func (s *Status) HealthOf(node Node) NodeHealth {
 	}
 }
 
+// PlannedStops lists the controllers that need not be in the quorum now.
+func (s Status) PlannedStops() []int32 {
+	var ids []int32
+	for _, node := range s.Nodes {
+		n := nodeInStatus{node, &s}
+		// A drill can stop any controller between two polls. Without a phase, every controller is idle.
+		if n.isController() && s.Phase != nil && (n.Idle || n.mayBeDrilled()) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
 // InBatch reports whether the open step works on the node.
 func (s *Status) InBatch(id int32) bool { return s.Step != nil && slices.Contains(s.Step.Batch, id) }
 
@@ -118,12 +131,12 @@ func (n nodeInStatus) restartBlocked() bool {
 
 // drilled infers the controller that a drill has stopped, because the step does not name it.
 func (n nodeInStatus) drilled() bool {
-	if !n.isController() || !n.s.runsStep(plan.DrillStep) {
-		return false
-	}
 	missing := n.exited() || n.Mode == nil && !n.s.quorumHealthy()
-	expected := n.Idle || !n.hasProblem() && !n.s.hasQuorumProblem()
-	return missing && expected
+	return missing && n.mayBeDrilled()
+}
+
+func (n nodeInStatus) mayBeDrilled() bool {
+	return n.isController() && n.s.runsStep(plan.DrillStep) && (n.Idle || !n.hasProblem() && !n.s.hasQuorumProblem())
 }
 
 func (n nodeInStatus) followsLeader() bool {

@@ -16,7 +16,7 @@ import (
 // does not fit together is an error: half evidence is none. ended are conditions
 // whose end is still to be journaled.
 func Build(entries []journal.Entry, cfg config.Migration, ended ...record.Condition) (Pack, error) {
-	b := builder{canary: map[string]record.Canary{}, pack: Pack{Name: cfg.Name, Rehearsal: cfg.Rehearsal, KafkaVersion: cfg.Kafka.Version, Phases: []Phase{}, Plans: []Plan{}, Steps: []Step{}, Windows: []Window{},
+	b := builder{canary: map[string]record.Canary{}, pack: Pack{Name: cfg.Name, Rehearsal: cfg.Rehearsal, Simulated: cfg.Simulated, KafkaVersion: cfg.Kafka.Version, Phases: []Phase{}, Plans: []Plan{}, Steps: []Step{}, Windows: []Window{},
 		Drill: Drill{Kinds: cfg.Drill.Kinds, Runs: []facts.Drill{}}, Accepted: []Accepted{}, Blocked: []Blocked{}, ToolVersion: buildinfo.Current().String()}}
 	b.pack.Waivers, b.pack.Rehearsals = waivers(cfg), []Rehearsed{}
 	b.pack.Shape = plan.Shape{KafkaVersion: cfg.Kafka.Version, Batch: cfg.Roll.Batch, Turns: []plan.Turn{}}

@@ -41,6 +41,7 @@ type Pack struct {
 	Rehearsals   []Rehearsed      `json:"rehearsals"` // that were registered for this migration
 	ToolVersion  string           `json:"tool_version"`
 
+	Simulated     bool      `json:"simulated,omitempty"` // by `migrator demo`
 	Generated     time.Time `json:"generated,omitzero"`
 	Brokers       []int32   `json:"brokers,omitempty"`
 	Partitions    *int      `json:"partitions,omitempty"`

@@ -18,7 +18,7 @@ type figure struct{ Title, Value, Note string }
 const absent = "–"
 
 func figuresOf(p evidence.Pack, restarts []restarts) []figure {
-	lost, wait := figure{"Canary records lost", absent, "not measured"}, figure{"Longest produce wait", absent, "not measured"}
+	lost, wait := figure{"Canary records lost", absent, ""}, figure{"Longest produce wait", absent, ""}
 	if _, n := verification(p); p.Canary.Sent > 0 {
 		lost.Value, lost.Note = humanize.Thousands(n), "of "+humanize.Thousands(p.Canary.Acked)
 		wait.Value, wait.Note = millis(longestWait(p)), "metadata: "+millis(p.Canary.LongestMetadataStallMS)
@@ -32,7 +32,7 @@ func figuresOf(p evidence.Pack, restarts []restarts) []figure {
 	if outside >= 0 && len(p.Incidents) > 0 {
 		wait.Note = millis(outside) + " outside incidents"
 	}
-	soak := figure{"Soak", absent, "not run"}
+	soak := figure{"Soak", absent, ""}
 	if s := p.Soak; s != nil {
 		if soak.Value, soak.Note = seconds(s.ElapsedSeconds), seconds(s.RequiredSeconds)+" required"; s.RestartedBecause != nil {
 			soak.Note += ", after a reset"
@@ -40,10 +40,9 @@ func figuresOf(p evidence.Pack, restarts []restarts) []figure {
 		if n := len(s.Interruptions); n > 0 {
 			soak.Note += ", " + humanize.Count(n, "interruption", "interruptions")
 		}
-	} else if lastPlan(p).Revert {
-		soak.Note = "none counts after a revert"
 	}
-	return []figure{lost, wait, restartFigure(p, restarts), soak, failoverFigure(p)}
+	// The checks list what has not run.
+	return slices.DeleteFunc([]figure{lost, wait, restartFigure(p, restarts), soak, failoverFigure(p)}, func(f figure) bool { return f.Value == absent })
 }
 
 // longestWait includes the chart, which is newer than the canary's last journal entry.
@@ -56,7 +55,7 @@ func longestWait(p evidence.Pack) float64 {
 }
 
 func failoverFigure(p evidence.Pack) figure {
-	f, slowest := figure{"Controller failover", absent, "not measured"}, int64(-1)
+	f, slowest := figure{"Controller failover", absent, ""}, int64(-1)
 	for _, d := range drillsOf(p) {
 		if d.UnavailableMS != nil && *d.UnavailableMS > slowest {
 			slowest, f.Value, f.Note = *d.UnavailableMS, millis(*d.UnavailableMS), "in the slowest drill"

@@ -4,20 +4,17 @@ import (
 	"cmp"
 	"fmt"
 
-	"migrator/internal/base/shellquote"
 	"migrator/internal/engine/status"
 	kafka "migrator/internal/kafka/cluster"
 	"migrator/internal/phases/planner"
 	"migrator/internal/preflight"
-	"migrator/internal/quorum"
 )
 
-// Inspection contains the data that preflight, plan and quorum status show for a simulated cluster.
+// Inspection contains the data that preflight and plan show for a simulated cluster.
 // They read a real cluster directly, but this one exists only in the demo's memory.
 type Inspection struct {
 	Status    status.Status
 	Preflight preflight.Report
-	Quorum    quorum.Report
 	Routes    []planner.Route
 	Target    string // the Kafka version at the end of the routes
 }
@@ -28,14 +25,7 @@ func (d *Demo) Inspect(name string) any {
 	m, _ := d.Service.Config(name)
 	s, snapshot := c.machine.Status(), c.machine.Facts()
 	seen := preflight.SeenByService(s, snapshot)
-	out := Inspection{Status: s, Preflight: preflight.Observed(m, s, snapshot), Routes: seen.Routes(m, m.Roll.RestartTime), Target: cmp.Or(m.Installs(kafka.Series4), m.Bridge()),
-		Quorum: quorum.Report{Name: name, At: snapshot.Begun, Health: c.machine.QuorumHealth(), ToDo: []string{}}}
-	for _, n := range m.Inventory().Controllers {
-		if c.sim.Crashed(n.ID) {
-			out.Quorum.ToDo = append(out.Quorum.ToDo, fmt.Sprintf("In the demo, %s keeps its metadata log, so start it with `%s`.", n.Name(), shellquote.Join(c.startCommand(n.ID))))
-		}
-	}
-	return out
+	return Inspection{Status: s, Preflight: preflight.Observed(m, s, snapshot), Routes: seen.Routes(m, m.Roll.RestartTime), Target: cmp.Or(m.Installs(kafka.Series4), m.Bridge())}
 }
 
 func (c *cluster) startCommand(id int32) []string {

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"log/slog"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/execute"
 	"migrator/internal/engine/orchestrate"
+	"migrator/internal/quorum"
 	"migrator/internal/rehearse/simcluster"
 	"migrator/internal/server/service"
 )
@@ -42,16 +44,24 @@ type Demo struct {
 }
 
 // Open creates the clusters and the service. Nothing runs yet.
-func Open(o Options) (*Demo, error) {
+func Open(o Options) (*Demo, error) { return open(o, lineup(o)) }
+
+func open(o Options, scripts []script) (*Demo, error) {
 	d := &Demo{log: o.Log}
 	var file config.File
-	for i, s := range lineup(o) {
-		c := newCluster(i, s, o)
+	for _, s := range scripts {
+		c := newCluster(s, o)
+		if s.recorded {
+			if err := c.restoreShowcase(o.DataDir); err != nil {
+				return nil, fmt.Errorf("restore the journal of %s: %w", s.name, err)
+			}
+		}
 		d.clusters, file.Migrations = append(d.clusters, c), append(file.Migrations, c.migration(o.Clusters))
 	}
 	var err error
 	d.Service, err = service.OpenWith(service.Options{File: file, DataDir: o.DataDir, Log: o.Log,
-		ServerLog: func(name string, id int32, most int) []string { return d.cluster(name).sim.ServerLog(id, most) }},
+		QuorumHealth: func(name string) quorum.Health { return d.cluster(name).quorumHealth() },
+		ServerLog:    func(name string, id int32, most int) []string { return d.cluster(name).sim.ServerLog(id, most) }},
 		func(m config.Migration, record func() ([]journal.Entry, error), blobs execute.Blobs) orchestrate.Deps {
 			life := d.cluster(m.Name).sim.Live(simcluster.RecordFunc(record), blobs)
 			deps := orchestrate.Deps{Observer: life, Executor: life, Canary: life}
@@ -101,9 +111,9 @@ type cluster struct {
 // rollByRackAbove keeps a roll of a large cluster short enough to watch.
 const rollByRackAbove = 100
 
-func newCluster(index int, s script, o Options) *cluster {
+func newCluster(s script, o Options) *cluster {
 	s.brokers = cmp.Or(o.Brokers, s.brokers, 3)
-	options := simcluster.Options{Name: s.name, Domain: "." + strings.TrimPrefix(s.name, Prefix), ClusterID: fmt.Sprintf("simulatedCluster%05dA", index), Brokers: s.brokers, Topics: topics(s.brokers),
+	options := simcluster.Options{Name: s.name, Domain: "." + strings.TrimPrefix(s.name, Prefix), ClusterID: fmt.Sprintf("simulatedDemo%08xA", crc32.ChecksumIEEE([]byte(s.name))), Brokers: s.brokers, Topics: topics(s.brokers),
 		Soak: cmp.Or(s.soak, 30*time.Second), Restart: s.restart, From: s.upgradeFrom, Speed: o.Speed, Seed: uint64(time.Now().UnixNano())}
 	if s.brokers > rollByRackAbove {
 		options.ByRack, options.Racks = true, 10
@@ -111,6 +121,7 @@ func newCluster(index int, s script, o Options) *cluster {
 	c := &cluster{script: s, sim: simcluster.New(options), speed: o.Speed}
 	c.setFindings(nil)
 	c.sim.StartApplication()
+	c.sim.LifelikeCanary()
 	if s.prepare != nil {
 		s.prepare(c)
 	}
@@ -138,6 +149,6 @@ func (c *cluster) migration(clusters int) config.Migration {
 		m.Nodes[i].Commands.Start = c.startCommand(n.ID) // the status recommends it for a node that is down
 	}
 	// Polls bound how fast a script reaches its state, but cost more with each broker and cluster.
-	m.Gates.PollInterval, m.Gates.GoodPolls = max(250*time.Millisecond, time.Duration(max(c.brokers, 10*clusters))*time.Millisecond), 1
+	m.Gates.PollInterval, m.Gates.GoodPolls = max(c.poll, 250*time.Millisecond, time.Duration(max(c.brokers, 10*clusters))*time.Millisecond), 1
 	return m
 }

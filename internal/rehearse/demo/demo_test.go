@@ -17,10 +17,19 @@ import (
 // play runs a demo in simulated time.
 func play(t *testing.T, o Options, check func(*testing.T, *Demo)) {
 	t.Helper()
+	playScripts(t, o, nil, check)
+}
+
+// playScripts replaces the lineup, unless scripts is nil.
+func playScripts(t *testing.T, o Options, scripts []script, check func(*testing.T, *Demo)) {
+	t.Helper()
 	t.Parallel()
 	o.Clusters, o.Speed, o.DataDir, o.Log = max(o.Clusters, 1), 1, t.TempDir(), slog.New(slog.DiscardHandler)
 	synctest.Test(t, func(t *testing.T) {
-		d, err := Open(o)
+		if scripts == nil {
+			scripts = lineup(o)
+		}
+		d, err := open(o, scripts)
 		if err != nil {
 			t.Fatal(err)
 		}

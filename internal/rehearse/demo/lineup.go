@@ -67,6 +67,10 @@ func lineup(o Options) []script {
 		if i >= len(others) {
 			s.name += fmt.Sprint("-", i/len(others)+1)
 		}
+		if s.name == finished && o.Brokers == 0 { // the recording has one name and one size
+			s = showcase
+			s.recorded = true
+		}
 		out = append(out, s)
 	}
 	return out

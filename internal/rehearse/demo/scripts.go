@@ -18,6 +18,8 @@ type script struct {
 	windows     *config.Windows
 	soak        time.Duration
 	restart     time.Duration  // of a broker; 0: a few seconds
+	poll        time.Duration  // the shortest poll interval
+	recorded    bool           // see showcase
 	upgradeFrom string         // the Kafka version of a cluster that is then upgraded to 4.x
 	prepare     func(*cluster) // before the service starts
 	skipTo      string         // the plans before this one run at full speed; theEnd: all

@@ -22,6 +22,9 @@ type client struct {
 	stats   canary.Stats
 
 	headroom int // see LimitHeadroom
+
+	lifelike bool  // see LifelikeCanary
+	epochs   int32 // the sum of its partitions' leader epochs
 }
 
 func (c *Cluster) startClient() error {
@@ -59,6 +62,9 @@ func (c *Cluster) clientBeat() {
 	s.LongestStall = max(s.LongestStall, c.now.Sub(from))
 	if !slices.ContainsFunc(t.partitions, func(p *partition) bool { return !c.takes(p, t.minISR) }) {
 		s.Acked, s.LastAck = s.Sent, c.now
+		if c.client.lifelike {
+			from = c.lifelikeAck(t, from)
+		}
 		s.ProduceWaits = waited(s.ProduceWaits, from, c.now)
 	}
 	if c.client.quiet {
@@ -119,6 +125,7 @@ func (c *Cluster) clientFact(begun time.Time) facts.Fact[facts.Canary] {
 	}
 	switch {
 	case !c.client.running:
+	case c.client.lifelike && c.now.Sub(s.LastAck) <= tick:
 	case s.LastAck.IsZero():
 		stall = c.now.Sub(s.Since)
 	default:

@@ -19,6 +19,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/datadir/mirror"
+	"migrator/internal/engine/diagnosis"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
@@ -59,6 +60,10 @@ type Service interface {
 	Journal(name string, after uint64) ([]journal.Entry, error)
 	// Log reads the newest lines of a node's logs.
 	Log(ctx context.Context, name string, node int32, most int) ([]noderead.LastLines, error)
+	// Diagnose checks a cluster's quorum now. It returns false for an unknown name.
+	Diagnose(ctx context.Context, name string) (diagnosis.Result, bool)
+	// RecentDiagnosis is for a page, which cannot wait for a check. It returns nil until one has finished.
+	RecentDiagnosis(name string) *quorum.Report
 	// Pack is what a migration's journal proves so far.
 	Pack(name string) (evidence.Pack, error)
 	// Evidence writes the evidence pack of a migration as a tar stream.

@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/diagnosis"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
@@ -16,6 +17,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/quorum"
 	"migrator/internal/remote/noderead"
 	"migrator/internal/server/service"
 )
@@ -98,6 +100,13 @@ func (o one) Machine(name string) (Machine, bool) { return o.m, name == "payment
 func (o one) Journal(string, uint64) ([]journal.Entry, error) {
 	return []journal.Entry{{V: 1, Seq: 7, Kind: "bound", Body: []byte(`{"bound":{"cluster_id":"<script>"}}`)}}, nil
 }
+
+func (o one) Diagnose(_ context.Context, name string) (diagnosis.Result, bool) {
+	_, known := o.Machine(name)
+	return diagnosis.Checker{}.Compare(quorum.Judge(quorum.Observation{Controllers: []quorum.Controller{{ID: 1, Voter: true, Reach: quorum.Refused}}}), nil), known
+}
+
+func (o one) RecentDiagnosis(string) *quorum.Report { return nil }
 
 func (o one) Log(_ context.Context, _ string, node int32, _ int) ([]noderead.LastLines, error) {
 	if node != 2 {

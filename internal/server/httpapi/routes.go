@@ -7,6 +7,7 @@ import (
 	"github.com/labstack/echo/v4/middleware"
 
 	"migrator/internal/datadir/mirror"
+	"migrator/internal/engine/diagnosis"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/gates"
 	"migrator/web"
@@ -52,7 +53,7 @@ func (s *Server) routes() *echo.Echo {
 	for path, v := range s.views() {
 		get(path, s.still(v))
 	}
-	get("/quorum", s.orKRaftCluster(s.still(s.quorum)))
+	get("/quorum", s.orKRaftCluster(s.still(s.quorumView)))
 	static := http.StripPrefix("/static/", http.FileServerFS(web.Static()))
 	get(web.ReportStylesheet, reportStyle)
 	get("/static/:file", echo.WrapHandler(static))
@@ -84,6 +85,7 @@ func (s *Server) operations() []operation {
 		{http.MethodGet, one + "/back", "preview a revert without starting it", s.revertPlan, revertQuery{}, revertResponse{}, "", "getRevertPlan", []int{304, 400}},
 		{http.MethodGet, one + "/series", "get the time series for the charts", s.series, nameParams{}, curves{}, "", "getSeries", []int{304}},
 		{http.MethodGet, one + "/nodes/:id/log", "get the latest lines of a node's server logs", s.log, logQuery{}, logTail{}, "", "getNodeLog", []int{304, 400, 422, 503}},
+		{http.MethodGet, one + "/quorum", "check the controller quorum now, as `migrator quorum status` does", s.diagnose, nameParams{}, diagnosis.Result{}, "", "getQuorum", nil},
 		{http.MethodGet, one + "/report", "download the report as one HTML file", s.reportFile, nameParams{}, nil, "text/html", "getReport", nil},
 		{http.MethodGet, one + "/evidence", "download the evidence pack", s.evidence, nameParams{}, nil, "application/x-tar", "getEvidence", nil},
 		{http.MethodGet, one + "/files/:sha", "download a file for a pending manual action", requireOperator(s.file), planned{}, nil, "text/plain", "getPlannedFile", []int{422}},

@@ -9,12 +9,11 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/base/shellquote"
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
+	"migrator/internal/engine/diagnosis"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/quorumread"
 )
 
 const quorumCheckInterval = 5 * time.Second
@@ -22,6 +21,8 @@ const quorumCheckInterval = 5 * time.Second
 // quorums are the clusters without `zookeeper`. The service only reads them, so they
 // have no journal.
 type quorums struct {
+	newChecker func(config.Migration) diagnosis.Checker
+
 	clusters []config.Migration
 	mu       sync.Mutex
 	reports  []quorum.Report
@@ -34,6 +35,17 @@ func (q *quorums) add(clusters []config.Migration) {
 	for _, m := range clusters {
 		q.reports = append(q.reports, unknownQuorum(m.Name, time.Time{}, "The first check is running."))
 	}
+}
+
+func (q *quorums) find(name string) (config.Migration, bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, m := range q.clusters {
+		if m.Name == name {
+			return m, true
+		}
+	}
+	return config.Migration{}, false
 }
 
 func unknownQuorum(name string, at time.Time, why string) quorum.Report {
@@ -58,14 +70,12 @@ func (q *quorums) watch(ctx context.Context, clusters []config.Migration) (stop 
 			defer q.mu.Unlock()
 			q.reports[i] = r
 		}
-		ctx := panics.WithHandler(ctx, func(value any, _ []byte) {
-			publish(failedCheck(m.Name, fmt.Errorf("internal error: %v", value)))
-		})
+		ctx := reportingPanics(ctx, m.Name, publish)
 		wg.Go(func() {
 			defer panics.Contain(ctx)
-			reader := quorumread.New(m)
+			checker := q.newChecker(m)
 			for pause := time.Duration(0); sleep.For(ctx, pause) == nil; pause = quorumCheckInterval {
-				publish(checkQuorum(ctx, reader, m))
+				publish(checkQuorum(ctx, checker).Report)
 			}
 		})
 	}
@@ -75,13 +85,19 @@ func (q *quorums) watch(ctx context.Context, clusters []config.Migration) (stop 
 	}
 }
 
-func checkQuorum(ctx context.Context, reader *quorumread.Reader, m config.Migration) quorum.Report {
-	health, err := reader.Health(ctx)
+// reportingPanics turns a panic into a failed check.
+func reportingPanics(ctx context.Context, name string, publish func(quorum.Report)) context.Context {
+	return panics.WithHandler(ctx, func(value any, _ []byte) {
+		publish(failedCheck(name, fmt.Errorf("internal error: %v", value)))
+	})
+}
+
+func checkQuorum(ctx context.Context, checker diagnosis.Checker) diagnosis.Result {
+	result, err := checker.Diagnose(ctx)
 	if err != nil {
-		return failedCheck(m.Name, err)
+		return diagnosis.Result{Report: failedCheck(checker.Cluster.Name, err)}
 	}
-	which := shellquote.Join([]string{m.Name, "--config", m.Source})
-	return quorum.Report{Name: m.Name, At: time.Now(), Health: health, ToDo: health.ToDo(which, m)}
+	return result
 }
 
 func failedCheck(name string, err error) quorum.Report {

@@ -25,6 +25,7 @@ import (
 	"migrator/internal/phases/record"
 	"migrator/internal/preflight"
 	"migrator/internal/preflight/survey"
+	"migrator/internal/quorum"
 	"migrator/internal/remote"
 	"migrator/internal/server/notify"
 )
@@ -44,6 +45,8 @@ type Options struct {
 	Hangups <-chan os.Signal
 	// ServerLog replaces the log files of simulated nodes.
 	ServerLog func(name string, id int32, most int) []string
+	// QuorumHealth replaces the check of simulated controllers.
+	QuorumHealth func(name string) quorum.Health
 }
 
 // Service holds the store and a machine for each migration.
@@ -64,6 +67,10 @@ type Service struct {
 	claims    sync.Mutex
 	claimed   map[string]string // cluster id -> migration
 
+	diagnoses chan struct{}   // a semaphore
+	lifetime  context.Context // ends at Close
+	end       context.CancelFunc
+
 	serverLog func(name string, id int32, most int) []string
 }
 
@@ -78,6 +85,7 @@ type running struct {
 	canary   *workload
 	driver   *driver
 	teller   atomic.Pointer[notify.Notifier]
+	quorum   viewedQuorum
 
 	// These belong to Run.
 	receivers    config.Notify
@@ -176,6 +184,7 @@ func (s *Service) claim(clusterID, name string) error {
 
 // Close lets go of everything; call it after Run has returned.
 func (s *Service) Close() error {
+	s.end()
 	var errs []error
 	for _, r := range s.all() {
 		errs = append(errs, r.close())

@@ -2,6 +2,7 @@ package service
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -25,8 +26,10 @@ func OpenWith(o Options, connect Connect) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Service{log: o.Log, store: store, dataDir: o.DataDir, claimed: map[string]string{}, quorums: &quorums{}, serverLog: o.ServerLog,
+	s := &Service{log: o.Log, store: store, dataDir: o.DataDir, claimed: map[string]string{}, quorums: &quorums{}, diagnoses: make(chan struct{}, maxDiagnoses), serverLog: o.ServerLog,
 		opts: o, connect: connect, fleet: &fleet.Fleet{}, reloads: make(chan reloadRequest), ended: make(chan struct{})}
+	s.lifetime, s.end = context.WithCancel(context.Background())
+	s.quorums.newChecker = s.newChecker
 	s.quorums.add(o.File.Quorums)
 	if o.Mirror != "" {
 		s.mirror = mirror.Start(o.Mirror, o.DataDir, store)

@@ -1,4 +1,4 @@
-package main
+package diagnosis
 
 import (
 	"context"
@@ -12,17 +12,17 @@ import (
 
 // addForks reports brokers that hold a history which a recovery has dropped. One that
 // runs degrades the verdict, however well the controllers work.
-func (t quorumTarget) addForks(ctx context.Context, doc *healthDoc) {
-	forks, err := t.reader.Forks(ctx, doc.Health)
+func (c Checker) addForks(ctx context.Context, result *Result) {
+	forks, err := c.Source.Forks(ctx, result.Health)
 	if err != nil {
-		doc.ToDo = append(doc.ToDo, "This quorum was recovered, and its brokers could not be checked for a forked history: "+err.Error()+".")
+		result.ToDo = append(result.ToDo, "This quorum was recovered, and its brokers could not be checked for a forked history: "+err.Error()+".")
 		return
 	}
-	t.reportForks(doc, forks)
+	c.reportForks(result, forks)
 }
 
-func (t quorumTarget) reportForks(doc *healthDoc, forks quorumread.Forks) {
-	command := "`migrator quorum rejoin " + t.selector + "`"
+func (c Checker) reportForks(result *Result, forks quorumread.Forks) {
+	command := "`migrator quorum rejoin " + c.Selector + "`"
 	var todo []string
 	var running []int32
 	for _, f := range forks.Found {
@@ -36,8 +36,8 @@ func (t quorumTarget) reportForks(doc *healthDoc, forks quorumread.Forks) {
 	if len(forks.Unread) > 0 {
 		todo = append(todo, fmt.Sprintf("The hosts of brokers %s are unreachable. If they were lost before the recovery, boot them without starting Kafka, and run %s first.", humanize.Numbers(forks.Unread), command))
 	}
-	doc.ForkedBrokers, doc.ToDo = forks.Found, slices.Concat(todo, doc.ToDo)
+	result.ForkedBrokers, result.ToDo = forks.Found, slices.Concat(todo, result.ToDo)
 	if len(running) > 0 {
-		doc.Conclude(quorum.Degraded, fmt.Sprintf("The quorum works, but these brokers run on a forked history: %s.", humanize.Numbers(running)))
+		result.Conclude(quorum.Degraded, fmt.Sprintf("The quorum works, but these brokers run on a forked history: %s.", humanize.Numbers(running)))
 	}
 }
