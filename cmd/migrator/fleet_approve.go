@@ -10,6 +10,7 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status/waves"
+	"migrator/internal/phases/digests"
 	"migrator/internal/server/client"
 )
 
@@ -73,8 +74,8 @@ func (a waveApproval) choose(cmd *cobra.Command, review waves.Review, asJSON boo
 		return nil, errors.Join(printReview(cmd.OutOrStdout(), review, asJSON), &answered{code: exitRefused, text: "no plan is ready for approval"})
 	case a.digest == "":
 		return plans, a.prompt(cmd, review, len(plans), unconfirmed, asJSON)
-	case a.digest != review.Digest:
-		return nil, &answered{code: exitWaiting, text: "nothing was approved: the plans have changed since that digest; review them again"}
+	case !digests.Match(a.digest, review.Digest):
+		return nil, &answered{code: exitWaiting, text: "nothing was approved: " + digests.Mismatch(a.digest) + "; review the plans again"}
 	case len(unconfirmed) > 0:
 		return nil, &answered{code: exitRefused, text: "nothing was approved: add each cluster with an irreversible plan to --confirm or --except: " + strings.Join(unconfirmed, ", ")}
 	}

@@ -14,6 +14,7 @@ import (
 	"migrator/internal/configgen"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/recoveryrun"
+	"migrator/internal/phases/digests"
 	"migrator/internal/quorum/recovery"
 	"migrator/internal/server/detect"
 )
@@ -175,7 +176,7 @@ func (r *repair) run() error {
 			return err
 		}
 	case last.Open() && !r.replan:
-		if last.Plan.Verb != r.verb || r.namesOtherNode(last.Plan) || r.digest != "" && r.digest != last.Plan.Digest {
+		if last.Plan.Verb != r.verb || r.namesOtherNode(last.Plan) || r.digest != "" && !digests.Match(r.digest, last.Plan.Digest) {
 			return recovery.Refuse("plan %s is unfinished: resume it with `migrator quorum %s %s`, or replace it with --replan", last.Plan.Digest, recovery.Command(last.Plan.Verb), r.target.selector)
 		}
 		r.printProgress(fmt.Sprintf("Resuming plan %s, which %s approved at %s.", last.Plan.Digest, last.By, last.At.UTC().Format(time.RFC3339)))
@@ -272,8 +273,8 @@ func (r *repair) requireApproval(p recovery.Plan) (recovery.Plan, error) {
 			return p, err
 		}
 	}
-	if r.digest != p.Digest {
-		return p, recovery.RefuseAs(recovery.PlanChanged, "the plan is now %s, not %s, because something changed. Nothing was started. Run the command without --digest to review the new plan", p.Digest, r.digest)
+	if !digests.Match(r.digest, p.Digest) {
+		return p, recovery.RefuseAs(recovery.PlanChanged, "%s: the plan is now %s. Nothing was started. Run the command without --digest to review it", digests.Mismatch(r.digest), p.Digest)
 	}
 	for _, sentence := range p.Sentences {
 		if !slices.ContainsFunc(r.confirmed, func(typed string) bool { return recovery.Confirms(typed, sentence) }) {

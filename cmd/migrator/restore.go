@@ -11,6 +11,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/engine/execute"
+	"migrator/internal/phases/digests"
 	"migrator/internal/remote/connect"
 	"migrator/internal/zkread"
 	"migrator/internal/zkread/znodebackup"
@@ -95,7 +96,7 @@ func restore(ctx context.Context, cmd *cobra.Command, args []string, f restoreFl
 		return err
 	}
 	work := slices.ContainsFunc(doc.Steps, func(s znodebackup.RestoreStep) bool { return s.Deed != znodebackup.Leave })
-	if work && f.digest == doc.Digest {
+	if work && digests.Match(f.digest, doc.Digest) {
 		if err := doRestore(ctx, cmd, m, doc, epoch); err != nil {
 			return err
 		}
@@ -110,7 +111,7 @@ func restore(ctx context.Context, cmd *cobra.Command, args []string, f restoreFl
 	case f.digest == "":
 		return &answered{exitWaiting, "nothing was changed; to apply the plan, add --digest " + doc.Digest}
 	}
-	return &answered{exitWaiting, "nothing was changed: the digest is stale, because ZooKeeper or --select has changed; review the plan again"}
+	return &answered{exitWaiting, "nothing was changed: " + digests.Mismatch(f.digest) + "; review the plan again, because it depends on ZooKeeper and --select"}
 }
 
 // planRestore reads backup and cluster, and refuses what must not be restored.

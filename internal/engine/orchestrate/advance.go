@@ -10,6 +10,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/digests"
 	"migrator/internal/phases/planner"
 )
 
@@ -171,8 +172,8 @@ func (c *commander) checkApproval(r request) (a approval, err error, again bool)
 		return a, err, false
 	}
 	switch {
-	case r.Digest != p.Digest:
-		return a, refuse("stale-digest", 4, "digest %s is outdated: plan %s now has digest %s; review the plan again", short(r.Digest), p.Goal(), p.Digest), false
+	case !digests.Match(r.Digest, p.Digest):
+		return a, refuse("stale-digest", 4, "%s: the plan %s has digest %s; review it again", digests.Mismatch(r.Digest), p.Goal(), p.Digest), false
 	case irreversible && r.Confirm != c.cfg.Name:
 		return a, refuse("confirm", 3, p.Called()+" cannot be reverted: confirm it with the name of the migration (--confirm %s)", c.cfg.Name), false
 	}

@@ -6,6 +6,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/digests"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
@@ -54,8 +55,8 @@ func (c *commander) turnBack(r request, built planner.Built, choice revert.Choic
 	switch {
 	case r.Digest == "":
 		return &Refusal{Code: "no-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("the revert to %s (route %s) has digest %s: include it in the approval", r.To, choice.Route, p.Digest)}
-	case r.Digest != p.Digest:
-		return &Refusal{Code: "stale-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("digest %s is outdated, or belongs to another plan: the revert to %s now has digest %s; review it again", short(r.Digest), r.To, p.Digest)}
+	case !digests.Match(r.Digest, p.Digest):
+		return &Refusal{Code: "stale-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("%s: the revert to %s has digest %s; review it again", digests.Mismatch(r.Digest), r.To, p.Digest)}
 	case c.requireApprover(r, true) != nil:
 		return c.requireApprover(r, true)
 	case r.Confirm != c.cfg.Name:

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
+	"migrator/internal/phases/digests"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
@@ -73,14 +74,14 @@ func (c *commander) restartPlan(r request) (planner.Built, error) {
 
 // requireDigest refuses a command with the plan to review, unless it names that plan's digest.
 func requireDigest(r request, p plan.Plan) error {
-	if r.Digest == p.Digest {
+	if digests.Match(r.Digest, p.Digest) {
 		return nil
 	}
-	code := "stale-digest"
-	if r.Digest == "" {
-		code = "no-digest"
+	code, message := "no-digest", fmt.Sprintf("the plan %s has digest %s: review it, and include that digest", p.Called(), p.Digest)
+	if r.Digest != "" {
+		code, message = "stale-digest", digests.Mismatch(r.Digest)+"; "+message
 	}
-	return &Refusal{Code: code, Exit: 4, Plan: status.Planned(p, true), Message: fmt.Sprintf("the plan %s has digest %s: review it, and include that digest", p.Called(), p.Digest)}
+	return &Refusal{Code: code, Exit: 4, Plan: status.Planned(p, true), Message: message}
 }
 
 // endPlan journals the end of the running plan. A suspended one continues, and is checked as after a restart.

@@ -48,6 +48,7 @@ func (c *commander) approveRepair(w waiting) (err error, again bool) {
 	if err := requireDigest(r, p); err != nil {
 		return err, false
 	}
+	r.Digest = p.Digest // the result is journaled with the full digest
 	var names []string
 	for _, t := range lost {
 		id, _ := t.Lost()

@@ -1,6 +1,9 @@
 package orchestrate
 
-import "migrator/internal/phases/plan"
+import (
+	"migrator/internal/phases/digests"
+	"migrator/internal/phases/plan"
+)
 
 // checkFields rejects fields that would make a command do more than its verb says.
 func (c Command) checkFields() error {
@@ -18,7 +21,7 @@ func (c Command) checkFields() error {
 // approves reports whether the command asks for exactly this plan. The digest is not enough,
 // because an operator can copy that of any plan from the status.
 func (c Command) approves(p plan.Plan) bool {
-	if c.Digest != p.Digest {
+	if !digests.Match(c.Digest, p.Digest) {
 		return false
 	}
 	switch c.Verb {

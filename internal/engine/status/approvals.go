@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
+	"migrator/internal/phases/digests"
 	"migrator/internal/phases/plan"
 )
 
@@ -49,7 +50,7 @@ func (a *Approvals) Command(migration string) cmdline.Command {
 
 // Half reports whether the plan with this digest is waiting for its second approval.
 func (a *Approvals) Half(digest string) bool {
-	return a.Pending() && a.Digest == digest
+	return a.Pending() && digests.Match(digest, a.Digest)
 }
 
 // Text describes who has approved the plan and who must still approve it.

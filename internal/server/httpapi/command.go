@@ -15,6 +15,7 @@ import (
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/digests"
 	"migrator/internal/phases/gates"
 )
 
@@ -41,7 +42,7 @@ func approves(verb orchestrate.Verb) bool {
 
 // order is the body of a command, as JSON or as a form of the page.
 type order struct {
-	Digest    string           `json:"digest" description:"advance, revert, node, repair: the digest of the reviewed plan"`
+	Digest    string           `json:"digest" description:"advance, revert, node, repair: the digest of the reviewed plan, or at least its first 8 characters"`
 	Confirm   string           `json:"confirm" description:"the migration's name, required for an irreversible plan or a revert"`
 	Accept    string           `json:"accept" description:"advance: an availability gate to override, or a lost broker such as broker-3; withdraw: the gate whose overrides end"`
 	Reason    string           `json:"reason" description:"the reason for an override, or for abandoning a plan"`
@@ -92,7 +93,7 @@ func (s *Server) command(verb orchestrate.Verb) echo.HandlerFunc {
 		if isForm(c) {
 			return s.redirect(c, http.StatusSeeOther, o.next()+"?name="+url.QueryEscape(name))
 		}
-		if approves(verb) && (now.Approvals.Half(o.Digest) || now.Scheduled != nil && now.Scheduled.Digest == o.Digest) {
+		if approves(verb) && (now.Approvals.Half(o.Digest) || now.Scheduled != nil && digests.Match(o.Digest, now.Scheduled.Digest)) {
 			return c.JSON(http.StatusAccepted, now) // taken, and nothing started yet
 		}
 		return c.JSON(http.StatusOK, now)

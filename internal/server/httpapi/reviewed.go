@@ -7,6 +7,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/digests"
 	"migrator/web"
 )
 
@@ -36,7 +37,7 @@ func (r *reviewedPlans) compare(c echo.Context, page approvalPage) {
 	if isForm(c) {
 		from = c.FormValue("digest")
 	}
-	if reviewed := r.exchange(current.Plan, from); from != "" && from != current.Digest {
+	if reviewed := r.exchange(current.Plan, from); from != "" && !digests.Match(from, current.Digest) {
 		page.ShowDelta(from, web.NewPlanDelta(reviewed, current.Plan))
 	}
 }
@@ -45,7 +46,7 @@ func (r *reviewedPlans) compare(c echo.Context, page approvalPage) {
 func (r *reviewedPlans) exchange(shown status.Plan, digest string) (found *status.Plan) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if i := slices.IndexFunc(r.plans, func(p status.Plan) bool { return p.Digest == digest }); i >= 0 {
+	if i := slices.IndexFunc(r.plans, func(p status.Plan) bool { return digests.Match(digest, p.Digest) }); i >= 0 {
 		found = new(r.plans[i])
 	}
 	r.plans = append(slices.DeleteFunc(r.plans, func(p status.Plan) bool { return p.Digest == shown.Digest }), shown)
