@@ -23,7 +23,9 @@ type ClusterListPage struct {
 	Waves               []WaveCard  // only waves with a cluster that matches the filter
 	Urgent              []Cluster   // critical, in any wave
 	Calendar            []waves.Day // nil if there are no windows and nothing is scheduled
+	Holders             []waves.Holder
 	Pausable, Resumable int
+	Withdrawable        int
 	Empty               string
 	Barred              string // why the user cannot run commands
 	KRaft               []KRaftCluster
@@ -76,11 +78,13 @@ func NewClusterListPage(all []status.Status, filter ClusterFilter, now time.Time
 	rows, list := out.addStates(all, now), waves.List(all)
 	for _, w := range list {
 		out.Pausable, out.Resumable = out.Pausable+w.Pausable, out.Resumable+w.Resumable
+		out.Withdrawable += w.Withdrawable
 		card := WaveCard{Wave: w, Only: len(list) == 1, Rows: slices.DeleteFunc(slices.Clone(rows), func(c Cluster) bool { return !slices.Contains(w.Clusters, c.Name) })}
 		if card.Note = waveNote(card); len(card.Rows) > 0 {
 			out.Waves = append(out.Waves, card)
 		}
 	}
+	out.Holders = waves.Holders(all)
 	if len(list) < 2 {
 		out.Urgent = nil // they are already at the top of the list
 	}

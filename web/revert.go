@@ -22,6 +22,15 @@ type RevertPage struct {
 	Revert        status.Revert
 	Command       string
 	FirstApproval string
+	CanPause      bool // a plan is running, and each of its restarts changes the revert plan
+	Reverting     bool // that plan is a revert
+	AwaitsStep    bool
+	Requested     bool // the migration is paused for a revert
+}
+
+// RevertURL is the address of the page for one target.
+func RevertURL(name string, to cluster.Phase) string {
+	return "/back?" + url.Values{"name": {name}, "to": {string(to)}}.Encode()
 }
 
 // NewRevertPage shows a revert to load, to initial, or to the previous Kafka version.
@@ -36,13 +45,16 @@ func NewRevertPage(s status.Status, to cluster.Phase, p *status.Plan, why string
 			out.Where = goal.label
 		}
 		if s.Phase != nil && s.Phase.Index() >= cluster.Hybrid.Index() { // earlier phases have only one target
-			q := url.Values{"name": {s.Name}, "to": {string(goal.to)}}
-			out.Others = append(out.Others, Filter{Title: goal.label, URL: "/back?" + q.Encode(), Here: goal.to == to})
+			out.Others = append(out.Others, Filter{Title: goal.label, URL: RevertURL(s.Name, goal.to), Here: goal.to == to})
 		}
 	}
 	if to == plan.FormerSoftware {
 		out.Where, out.Others, out.Note, out.Later = "the previous Kafka version", nil, "", s.Revert.Software != ""
 	}
+	pausable, _ := pauseButton(s)
+	out.Reverting, out.Requested = s.RunStatus == status.Reverting, s.RequestedRevert() != ""
+	out.CanPause = pausable && (out.Reverting || s.YieldsToRevert())
+	out.AwaitsStep = s.RevertAwaitsStep()
 	if p != nil {
 		out.Digest, out.FirstApproval = p.Digest, firstApproval(s, true)
 		out.Command = "migrator revert " + s.Name + " --to " + string(to) + " --digest " + p.Digest

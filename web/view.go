@@ -61,7 +61,7 @@ type Commands struct {
 	CanAdvance, CanPause, CanResume, CanRetry, CanDrill, Ask bool   // Ask: the name must be typed
 	CanWithdraw, CanCompare                                  bool
 	WithdrawWhat                                             string
-	Revert                                                   string // the page of a revert that waits for its second approval
+	Revert                                                   string // the page of a revert that was requested, or waits for its second approval
 	Barred                                                   string // why buttons are missing that others see
 }
 
@@ -192,7 +192,7 @@ func calm(s status.Status) string {
 
 func commandLines(s status.Status, c Commands) []status.Act {
 	var out []status.Act
-	if s.Story.Problem != "" {
+	if s.Story.Problem != "" || s.RequestedRevert() != "" {
 		out = s.Commands() // the remedy comes first
 	}
 	add := func(offered bool, line string) {
@@ -222,18 +222,9 @@ func phaseOf(s status.Status) string {
 func commands(s status.Status) Commands {
 	c := Commands{Pause: "migrator pause " + s.Name, Resume: "migrator resume " + s.Name, Retry: "migrator retry " + s.Name,
 		Drill: "migrator migration drill " + s.Name}
-	switch s.RunStatus { // a plan that waits for a word needs no other hold
-	case status.Executing:
-		c.CanPause, c.PauseWhen = !s.Pausing, "Pause at the next safe point"
-	case status.Waiting:
-		c.CanPause, c.PauseWhen = phaseOf(s) != string(cluster.Finalize) || len(s.Journey) > 0, "Pause before the next plan"
-	default:
-	}
-	if s.Pause != nil && s.Pause.Fleet {
-		c.CanPause, c.PauseWhen = true, "Keep paused when the fleet resumes"
-	}
+	c.CanPause, c.PauseWhen = pauseButton(s)
 	c.CanCompare = canCompare(s)
-	c.CanResume = s.RunStatus == status.Paused
+	c.CanResume = s.RunStatus == status.Paused || s.Pause != nil && s.Blocked != nil && !s.Blocked.Journal
 	c.CanRetry = s.RunStatus == status.Blocked && (s.Blocked == nil || !s.Blocked.Journal &&
 		!slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == s.Blocked.Gate && g.Verdict == "fail" })) // it would block again
 	c.CanWithdraw, c.WithdrawWhat = s.Approvals.Pending(), "Withdraw the first approval"
@@ -243,8 +234,11 @@ func commands(s status.Status) Commands {
 		c.CanWithdraw, c.WithdrawWhat = true, "Cancel the approved plan"
 	}
 	if s.Approvals.Pending() && s.Approvals.Revert {
-		c.Revert = "/back?" + url.Values{"name": {s.Name}, "to": {string(s.Approvals.To)}}.Encode()
+		c.Revert = RevertURL(s.Name, s.Approvals.To)
 		return c
+	}
+	if to := s.RequestedRevert(); to != "" && s.Revert.Availability != status.RevertUnavailable {
+		c.Revert = RevertURL(s.Name, to)
 	}
 	resting := s.RunStatus == status.Waiting || s.RunStatus == status.NeedsApproval
 	c.CanDrill = resting && s.Phase != nil && *s.Phase == cluster.DualWrite && (s.Plan == nil || !s.Plan.Running)

@@ -26,7 +26,7 @@ func addCommands(root *cobra.Command) {
 			moved(newWatchCommand), moved(newWaitCommand), moved(newJournalCommand), moved(newAuditCommand), moved(newDrillCommand), moved(newEvidenceCommand), moved(newExportCommand),
 			newSkipCommand(), moved(newWithdrawCommand), moved(newAbandonCommand), moved(newRepairCommand), moved(newRehearsalCommand), moved(newPhasesCommand)),
 		newSubject("fleet", "review, approve and pause many clusters together",
-			newFleetStatusCommand(), newFleetReadinessCommand(), newFleetCalendarCommand(), newFleetReviewCommand(), newFleetApproveCommand(), newFleetPauseCommand(), newFleetResumeCommand()),
+			newFleetStatusCommand(), newFleetReadinessCommand(), newFleetCalendarCommand(), newFleetReviewCommand(), newFleetApproveCommand(), newFleetPauseCommand(), newFleetResumeCommand(), newFleetWithdrawCommand()),
 		newSubject("node", "read a node's logs; add, replace or remove a broker, or declare it lost",
 			append(newMemberCommands(), newDeclareLostCommand(), moved(newLogCommand), moved(newFileCommand), moved(newDeliverCommand), moved(newPodCommand))...),
 		newSubject("gate", "list the gates, or override one", newGateListCommand(), newOverrideCommand()),

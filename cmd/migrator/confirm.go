@@ -16,8 +16,7 @@ func sendConfirmed(cmd *cobra.Command, send func(context.Context, string, client
 	err := send(cmd.Context(), name, f.order)
 	var refusal *client.Refusal
 	unconfirmed := errors.As(err, &refusal) && refusal.Code == "confirm" && f.order.Confirm == ""
-	interactive := !f.json && isTerminal(cmd.InOrStdin()) && isTerminal(cmd.OutOrStdout())
-	if !unconfirmed || !interactive {
+	if !unconfirmed || !f.interactive(cmd) {
 		return err
 	}
 	effect := "start it"
@@ -29,6 +28,10 @@ func sendConfirmed(cmd *cobra.Command, send func(context.Context, string, client
 	}
 	f.order.Confirm = name
 	return send(cmd.Context(), name, f.order)
+}
+
+func (f advanceFlags) interactive(cmd *cobra.Command) bool {
+	return !f.json && isTerminal(cmd.InOrStdin()) && isTerminal(cmd.OutOrStdout())
 }
 
 // showForApproval prints the plan that needs approval. No prompt may follow JSON output, so it

@@ -55,7 +55,7 @@ func newFleetStatusCommand() *cobra.Command {
 		case len(shown) == 0:
 			return printText(cmd.OutOrStdout(), "No cluster matches.\n")
 		}
-		return printClusters(cmd.OutOrStdout(), shown, status.Waves(all))
+		return printClusters(cmd.OutOrStdout(), shown, all)
 	})
 }
 
@@ -119,6 +119,14 @@ func newFleetResumeCommand() *cobra.Command {
 		"resume ends a pause of the fleet or of a wave. A cluster that was paused individually stays\npaused, and the command then exits 3.")
 }
 
+func newFleetWithdrawCommand() *cobra.Command {
+	return newWaveCommand("withdraw", "cancel the waiting plans of all clusters, or of one wave",
+		`withdraw cancels each scheduled plan, each irreversible plan that has not changed its cluster
+yet, and each first of two approvals, except that of a revert. It does not stop a running plan
+or one that needs no approval: use "migrator fleet pause" for those. withdraw exits 3 if a
+cluster rejects it.`)
+}
+
 func newWaveCommand(verb, short, long string) *cobra.Command {
 	cmd := &cobra.Command{Use: verb + " [--wave N]", Short: short, Long: long, Example: fmt.Sprintf("  migrator fleet %s\n  migrator fleet %[1]s --wave 2", verb)}
 	wave := waveFlag(cmd)
@@ -143,6 +151,8 @@ func sendToFleet(cmd *cobra.Command, c *client.Client, verb string, command clie
 	switch {
 	case asJSON:
 		err = printJSON(cmd.OutOrStdout(), results)
+	case len(results.Clusters) == 0 && verb == "withdraw":
+		err = printText(cmd.OutOrStdout(), "No approved plan is waiting. To hold running plans, run `migrator fleet pause`.\n")
 	case len(results.Clusters) == 0:
 		err = printText(cmd.OutOrStdout(), "There is no cluster to "+verb+".\n")
 	default:

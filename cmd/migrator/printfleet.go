@@ -11,18 +11,20 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/engine/status/summary"
+	"migrator/internal/engine/status/waves"
 )
 
 // printFleet prints one line for each migration, by wave.
 func printFleet(w io.Writer, all []status.Status) error {
-	return printClusters(w, all, status.Waves(all))
+	return printClusters(w, all, all)
 }
 
-func printClusters(w io.Writer, all []status.Status, waves map[string]int) error {
-	all = slices.Clone(all)
-	slices.SortStableFunc(all, func(a, b status.Status) int { return waves[a.Name] - waves[b.Name] })
+// printClusters ends with the clusters that hold others, even if they are not among those shown.
+func printClusters(w io.Writer, shown, all []status.Status) error {
+	shown, wave := slices.Clone(shown), status.Waves(all)
+	slices.SortStableFunc(shown, func(a, b status.Status) int { return wave[a.Name] - wave[b.Name] })
 	rows := [][]string{{"WAVE", "CLUSTER", "STATE", "PROGRESS", "STARTS"}}
-	for _, s := range all {
+	for _, s := range shown {
 		label, _ := s.Label()
 		if s.Severity == status.SeverityWarning {
 			label += " (warning)"
@@ -30,14 +32,21 @@ func printClusters(w io.Writer, all []status.Status, waves map[string]int) error
 		if s.Pause != nil && s.State() != status.StatePaused {
 			label += " (pause requested)"
 		}
-		rows = append(rows, []string{strconv.Itoa(waves[s.Name]), s.Name, label, summary.Progress(s), cmp.Or(s.Starts(), "-")})
+		rows = append(rows, []string{strconv.Itoa(wave[s.Name]), s.Name, label, summary.Progress(s), cmp.Or(s.Starts(), "-")})
 	}
-	if waves == nil {
+	if wave == nil {
 		for i := range rows {
 			rows[i] = rows[i][1:]
 		}
 	}
-	return printTable(w, rows)
+	if err := printTable(w, rows); err != nil {
+		return err
+	}
+	var holders strings.Builder
+	for _, h := range waves.Holders(all) {
+		fmt.Fprintf(&holders, "\n%s %s\n", h.Name, h.Text())
+	}
+	return printText(w, holders.String())
 }
 
 func printTable(w io.Writer, rows [][]string) error {

@@ -27,7 +27,12 @@ stops the controllers and restores every broker's original properties file, byte
 until a protocol version or feature level has been raised.
 
 At a terminal, revert prints the plan and prompts for confirmation. In a script without
---digest, it prints the plan and its digest and exits 4.`,
+--digest, it prints the plan and its digest and exits 4.
+
+At a terminal or with --confirm, revert pauses a plan in progress. If nodes are restarting, it
+waits for the next safe point; in a script without --wait, it exits 3 instead. The pause lasts
+until you approve a revert or run "migrator resume". To preview a revert without pausing, omit
+--confirm, and pipe the output or use --json.`,
 		Example: `  migrator revert payments --to load
   migrator revert payments --to initial --digest 5d1c... --confirm payments --wait`,
 		Args: cobra.MaximumNArgs(1),
@@ -54,14 +59,7 @@ func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) e
 	if f.order.Digest != "" || f.json { // otherwise it follows the plan, where it is not scrolled away
 		warnAboutRevert(cmd, before.Revert)
 	}
-	err = sendConfirmed(cmd, c.Revert, name, f, "A revert restarts nodes and may delete znodes.")
-	var refusal *client.Refusal
-	if errors.As(err, &refusal) && refusal.Code == "no-digest" && refusal.Plan != nil {
-		if f.order, err = chooseBack(cmd, name, f, refusal, before.Revert); err == nil {
-			err = c.Revert(cmd.Context(), name, f.order)
-		}
-	}
-	if err != nil {
+	if f.order, err = approveRevert(cmd, c, name, f); err != nil {
 		return err
 	}
 	now, err := c.Status(cmd.Context(), name)
@@ -80,7 +78,11 @@ func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) e
 
 // chooseBack shows the way back; a person at a terminal may type the name.
 func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refusal, now status.Revert) (client.Command, error) {
-	if err := showForApproval(cmd, name, r, f.json); err != nil {
+	err := showForApproval(cmd, name, r, f.json)
+	if r.Paused {
+		fmt.Fprintln(cmd.ErrOrStderr(), pausedForRevert(name))
+	}
+	if err != nil {
 		return f.order, err
 	}
 	warnAboutRevert(cmd, now)

@@ -86,5 +86,5 @@ func NeedsApproval(m config.Migration, p plan.Plan) bool {
 // StartsUnattended reports that the offered plan needs no approval now. After a revert, an
 // abandoned plan or a canceled start time, starting would override an operator's decision.
 func StartsUnattended(m config.Migration, s record.State, p plan.Plan) bool {
-	return !NeedsApproval(m, p) && !s.Reversed && s.Canceled == nil
+	return !NeedsApproval(m, p) && !s.Reversed && !s.FleetWithdrawn && s.Canceled == nil
 }

@@ -80,7 +80,8 @@
     setText(byId("silence"), words(Math.round((now - heard) / 1000)));
     if (old && !document.title.startsWith("Stale")) document.title = "Stale · " + document.title;
     document.body.classList.toggle("old", old);
-    for (const button of main.querySelectorAll("form button")) button.disabled = old;
+    // A pause is safe whatever the page shows, and may get through when updates do not.
+    for (const button of main.querySelectorAll('form:not([action$="/pause"]) button')) button.disabled = old;
     setText(hold, "● " + (old ? "Stale" : heldBecause || "Live"));
     hold.classList.toggle("off", old || heldBecause !== "");
 

@@ -141,8 +141,9 @@ func (m *Member) view() peer {
 	return p
 }
 
-func hold(reason schedule.Reason, format string, args ...any) *schedule.Hold {
-	return &schedule.Hold{Reason: reason, Why: fmt.Sprintf(format, args...)}
+// hold makes another cluster wait for this member.
+func (m *Member) hold(reason schedule.Reason, format string, args ...any) *schedule.Hold {
+	return &schedule.Hold{Reason: reason, Why: fmt.Sprintf(format, args...), Clusters: []string{m.cfg().Name}}
 }
 
 // StartPlan returns what keeps a forward plan from starting. If nothing does, the plan has its
@@ -183,15 +184,15 @@ func (m *Member) holdsPlan(p plan.Plan) *schedule.Hold {
 	seen, name := m.view(), m.cfg().Name
 	switch {
 	case !seen.known:
-		return hold(schedule.Wave, "the state of %s is not known yet", name)
+		return m.hold(schedule.Wave, "the state of %s is not known yet", name)
 	case !m.completed(seen.state, p):
-		return hold(schedule.Wave, "%s has not completed the plan %s", name, p.Called())
+		return m.hold(schedule.Wave, "%s has not completed the plan %s", name, p.Called())
 	case seen.state.Run != nil && seen.state.Run.Plan.Revert || seen.state.RevertPending():
-		return hold(schedule.Wave, "%s is being reverted", name)
+		return m.hold(schedule.Wave, "%s is being reverted", name)
 	case seen.status.Blocked != nil:
-		return hold(schedule.Wave, "%s is blocked", name)
+		return m.hold(schedule.Wave, "%s is blocked", name)
 	case seen.status.Severity != status.SeverityNone:
-		return hold(schedule.Wave, "%s is not healthy (%s)", name, seen.status.Severity)
+		return m.hold(schedule.Wave, "%s is not healthy (%s)", name, seen.status.Severity)
 	}
 	return nil
 }
@@ -216,9 +217,9 @@ func (m *Member) criticalAncestor() *schedule.Hold {
 	for _, other := range m.ancestors {
 		switch seen := other.view(); {
 		case seen.status.Critical():
-			return hold(schedule.Wave, "%s, which this cluster follows, is critical", other.cfg().Name)
+			return other.hold(schedule.Wave, "%s, which this cluster follows, is critical", other.cfg().Name)
 		case !seen.known:
-			return hold(schedule.Wave, "the state of %s is not known yet", other.cfg().Name)
+			return other.hold(schedule.Wave, "the state of %s is not known yet", other.cfg().Name)
 		}
 	}
 	return nil
@@ -229,7 +230,7 @@ func (m *Member) ensembleInUse() *schedule.Hold {
 	defer m.fleet.mu.Unlock()
 	for _, other := range m.fleet.members {
 		if other != m && !other.state.Finished && !other.state.Onward && shareServer(m.cfg().ZooKeeper.Connect, other.cfg().ZooKeeper.Connect) {
-			return hold(schedule.Ensemble, "%s still uses the same ZooKeeper ensemble", other.cfg().Name)
+			return other.hold(schedule.Ensemble, "%s still uses the same ZooKeeper ensemble", other.cfg().Name)
 		}
 	}
 	return nil
@@ -275,11 +276,12 @@ func (m *Member) conflict(hosts []string, limited, passesBlocked bool) *schedule
 		}
 		i := slices.IndexFunc(hosts, func(host string) bool { return slices.Contains(other.restarting, host) })
 		if i >= 0 && !(passesBlocked && other.state.Blocked != nil) {
-			return hold(schedule.Host, "%s is restarting a node on %s", other.cfg().Name, hosts[i])
+			return other.hold(schedule.Host, "%s is restarting a node on %s", other.cfg().Name, hosts[i])
 		}
 	}
 	if most := m.fleet.maxRolling; limited && !m.rolling && most > 0 && len(rolling) >= most {
-		return hold(schedule.Limit, "service.max_rolling is %d, and these clusters are restarting nodes: %s", most, strings.Join(rolling, ", "))
+		return &schedule.Hold{Reason: schedule.Limit, Clusters: rolling,
+			Why: fmt.Sprintf("service.max_rolling is %d, and these clusters are restarting nodes: %s", most, strings.Join(rolling, ", "))}
 	}
 	return nil
 }

@@ -21,6 +21,10 @@ func (c *commander) wait(r request) {
 		c.answer(r, err)
 		return
 	}
+	if err := c.pauseForRevert(r); err != nil {
+		c.answer(r, err)
+		return
+	}
 	c.pending = append(c.pending, waiting{request: r, since: c.deps.Now()})
 	c.poll.effect()    // poll every host, because the operator approves the current state
 	c.poll.soon = true // a revert needs more facts than a regular poll collects

@@ -30,10 +30,12 @@ func (e *evaluator) keptRead() bool {
 func (c *commander) startRevert(r request) (err error, again bool) {
 	built, choice, err := c.eval.buildRevert(r.To)
 	switch _, electing := c.run.longElection(); {
+	case c.awaitsSafePoint(choice.Unknown):
+		return refuse("in-the-middle", 3, "the revert is offered at the next safe point, after the current step: review it then with `migrator revert %s --to %s`", c.cfg.Name, r.To), false
 	case electing:
 		return refuse("in-the-middle", 3, "a leader election is running: interrupt it with `migrator pause`, and repeat the command"), false
 	case len(c.run.busy) > 0 || len(c.rec.state.StoppedByUs()) > 0 && c.rec.state.Blocked == nil:
-		return refuse("in-the-middle", 3, "nodes of the current step are restarting (%s): repeat the command when they are back", c.run.decision.Why), choice.Unknown
+		return refuse("in-the-middle", 3, "nodes of the current step are restarting (%s): run `migrator pause %s` to hold the plan, and repeat the command when they are back", c.run.decision.Why, c.cfg.Name), choice.Unknown
 	case c.rec.state.Section() == plan.HandoverSection && c.rec.state.Blocked == nil:
 		return refuse("in-the-middle", 3, "the running revert is returning the controller role to a broker (%s): repeat the command after its step follow", c.run.decision.Why), false
 	case c.rec.state.Removing():

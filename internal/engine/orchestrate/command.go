@@ -43,7 +43,7 @@ type Command struct {
 	Kind      string // drill: clean | crash; node: add | replace | remove | restart | accept
 	Node      *int32
 	Nodes     string        // node restart, in place of Node: brokers | controllers | all
-	To        cluster.Phase // revert: load | initial | software
+	To        cluster.Phase // revert, or a pause for one: load | initial | software
 	Rehearsal *gates.Rehearsal
 	At        time.Time // advance: when the plan is to start; zero: as soon as it may
 	// Fleet marks a command for many clusters. It never undoes a decision about this one.
@@ -57,6 +57,8 @@ type Refusal struct {
 	Message string
 	// Plan is the one to read, where the refusal is about its digest.
 	Plan *status.Plan
+	// Paused: the revert has not started, but the migration is paused for it.
+	Paused bool
 }
 
 func (r *Refusal) Error() string { return r.Message }
@@ -117,6 +119,7 @@ func (m *Machine) Do(ctx context.Context, c Command) error {
 // answer keeps the answer until the status that shows its effect is published:
 // who asks for the status after a command has returned must see what it did.
 func (c *commander) answer(r request, err error) {
+	c.mentionPause(r, err)
 	c.answers = append(c.answers, func() { r.reply <- err })
 }
 

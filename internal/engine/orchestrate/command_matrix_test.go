@@ -1,6 +1,7 @@
 package orchestrate_test
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -120,7 +121,11 @@ func (f *fork) checkCommand(c orchestrate.Command, kind string) (changed bool) {
 	err := doAsApprover(f.t, f.run, "carol", c)
 	all, _ := f.store.Read()
 	changed = slices.ContainsFunc(all[entries:], func(e journal.Entry) bool { return e.Actor != "migrator" || record.Kind(e.Kind).Drives() })
-	if err != nil && changed {
+	refusal, _ := errors.AsType[*orchestrate.Refusal](err)
+	onlyPaused := refusal != nil && refusal.Paused && !slices.ContainsFunc(all[entries:], func(e journal.Entry) bool {
+		return e.Actor != "migrator" && record.Kind(e.Kind) != record.KindPaused
+	})
+	if err != nil && changed && !onlyPaused {
 		f.t.Errorf("%+v with a %s digest was rejected (%v), but wrote:\n%s", c, kind, err, tail(f.store, len(all)-entries))
 	}
 	brakes := slices.Contains([]orchestrate.Verb{orchestrate.Pause, orchestrate.Revert, orchestrate.Withdraw, orchestrate.Abandon}, c.Verb)

@@ -11,20 +11,25 @@ func (c *commander) pause(r request) error {
 	if s.Finished {
 		return refuse("finished", 3, "the migration is finished: there is nothing to pause")
 	}
-	c.cancelPendingApprovals(r.Actor)
-	if s.Paused && (r.Fleet || !s.FleetPause) {
+	c.cancelPendingApprovals(r)
+	to := r.revertTarget()
+	newRequest := to != "" && to != s.RequestedRevert()
+	if s.Paused && (r.Fleet || !s.FleetPause) && !newRequest {
 		return nil
 	}
-	return c.note(r, record.KindPaused, record.Body{Fleet: r.Fleet})
+	return c.note(r, record.KindPaused, record.Body{Fleet: r.Fleet, RevertTo: to})
 }
 
 // cancelPendingApprovals rejects the approvals that still wait for their snapshot. An
 // approval ends a pause, so they would undo one that was requested after them.
-func (c *commander) cancelPendingApprovals(actor string) {
+func (c *commander) cancelPendingApprovals(pause request) {
 	c.pending = slices.DeleteFunc(c.pending, func(w waiting) bool {
+		if w.Verb == Revert && pause.revertTarget() == w.To { // the pause is for this revert
+			return false
+		}
 		approves := w.Digest != "" && slices.Contains([]Verb{Advance, Revert, Node}, w.Verb)
 		if approves {
-			c.answer(w.request, refuse("paused", 3, "%s paused the migration while this approval was being checked; nothing was started", actor))
+			c.answer(w.request, refuse("paused", 3, "%s paused the migration while this approval was being checked; nothing was started", pause.Actor))
 		}
 		return approves
 	})

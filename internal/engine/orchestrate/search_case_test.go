@@ -104,7 +104,7 @@ func (c searchCase) run(t *testing.T) (res caseResult) {
 		defer r.close()
 		if res.redundant = !r.play(c); !res.redundant {
 			r.observe()
-			r.repair()
+			r.repair(c)
 			r.conclude(c)
 		}
 		res.entries = r.entries
@@ -299,7 +299,7 @@ func memberRunsAgain(st status.Status) bool {
 }
 
 // repair ends the faults, then the operator's holds.
-func (r *searchRun) repair() {
+func (r *searchRun) repair(c searchCase) {
 	if r.over() {
 		return
 	}
@@ -326,7 +326,9 @@ func (r *searchRun) repair() {
 		open := *o.Windows
 		open.Freezes = nil
 		r.reload(&open, "")
-		r.resume()
+		if followsRequest := c.themed() && r.status().RequestedRevert() != ""; !followsRequest {
+			r.resume()
+		}
 	}
 }
 

@@ -54,6 +54,7 @@ var decisionEvents = []event{
 	}},
 
 	{name: "approve", apply: func(r *searchRun) bool { return r.approveAwaited(r.status()) }},
+	{name: "revert-requested", verb: orchestrate.Revert, apply: (*searchRun).interruptForRevert},
 	{name: "foreign-digest", verb: orchestrate.Revert, apply: (*searchRun).sendForeignDigest},
 	{name: "abandon", verb: orchestrate.Abandon, apply: func(r *searchRun) bool {
 		return r.dropPlan(orchestrate.Command{Verb: orchestrate.Abandon})

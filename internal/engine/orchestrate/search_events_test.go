@@ -201,6 +201,7 @@ func (r *searchRun) revert(to cluster.Phase) bool {
 		return false
 	}
 	c.Confirm, c.Actor = r.cfg.Name, r.nextApprover(c.Digest)
+	defer r.notePauseForRevert()
 	if r.orders().Approvals > 1 && c.Actor == firstUser {
 		return r.requestRevert(c)
 	}
@@ -208,6 +209,22 @@ func (r *searchRun) revert(to cluster.Phase) bool {
 		return false
 	}
 	r.c.AcceptEdits()
+	return true
+}
+
+// interruptForRevert requests a revert without a digest, as the CLI does at a terminal.
+func (r *searchRun) interruptForRevert() bool {
+	_ = r.command(orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Initial, Confirm: r.cfg.Name})
+	return r.notePauseForRevert()
+}
+
+// notePauseForRevert tells the audit of the pause that a revert has left without starting.
+func (r *searchRun) notePauseForRevert() bool {
+	st := r.status()
+	if st.RequestedRevert() == "" {
+		return false
+	}
+	r.c.Order(func(o *simcluster.Orders) { o.PausedAt = cmp.Or(o.PausedAt, st.Pause.At) })
 	return true
 }
 

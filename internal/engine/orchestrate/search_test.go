@@ -97,7 +97,7 @@ func (s *scenario) positions(t *testing.T) (all []position) {
 func (s *scenario) futile(previous, e event) bool {
 	switch e.name {
 	case "resume", "fleet-commands", "foreign-digest":
-		return previous.name != "pause"
+		return !listed("pause revert-requested", previous.name)
 	case "fault-recurs", "override-withdrawn":
 		return previous.name != "override"
 	case "stop-lost", "stop-unconfirmed":

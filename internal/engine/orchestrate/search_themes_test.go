@@ -15,6 +15,8 @@ type theme struct {
 
 var searchThemes = []theme{
 	{"broker-roll", "override", "fault-recurs override-withdrawn revert kill controller-fails"},
+	{"broker-roll", "revert-requested", "kill sigterm takeover resume fleet-commands two-approvers broker-fails"},
+	{"load-roll controller-roll drill", "revert-requested", "kill"},
 	{"revert-roll", "override", "fault-recurs override-withdrawn"},
 	{"member-roll member-soak", "declare-lost", "broker-returns revert kill"},
 	{"lost-roll lost-drain lost-stop lost-znodes lost-follow", "broker-returns", "kill pause revert"},

@@ -18,8 +18,10 @@ func (c *commander) withdraw(r request) error {
 	switch s := c.rec.state; {
 	case r.Accept != "":
 		return c.withdrawOverride(r)
+	case r.Fleet && s.UnusedApproval().Plan == "": // a revert or a drill is a decision about this cluster
+		return refuse("nothing-pending", 3, "no approved plan is waiting: if it has started, run `migrator pause %s`", c.cfg.Name)
 	case s.Scheduled != nil:
-		return c.note(r, record.KindUnscheduled, record.Body{Unscheduled: &record.Unscheduled{Plan: s.Scheduled.Plan, Digest: s.Scheduled.Digest}})
+		return c.note(r, record.KindUnscheduled, record.Body{Fleet: r.Fleet, Unscheduled: &record.Unscheduled{Plan: s.Scheduled.Plan, Digest: s.Scheduled.Digest}})
 	case s.Uncommitted():
 		return c.run.cancelPlan(r.Command, "its approval was withdrawn")
 	case s.Agreed != nil:

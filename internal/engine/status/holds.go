@@ -25,6 +25,8 @@ type Pause struct {
 	By    string    `json:"by"`
 	At    time.Time `json:"at"`
 	Fleet bool      `json:"fleet"` // it ends when the wave or the fleet is resumed
+	// RevertTo is the target of the revert that was requested with this pause, if any.
+	RevertTo cluster.Phase `json:"revert_to,omitempty"`
 }
 
 // Canceled is a scheduled approval that the service has canceled.
@@ -45,7 +47,7 @@ func (c Canceled) Text() string {
 func (s *Status) describeSchedule(in Input) {
 	s.Hold, s.Windows = in.Hold, in.Config.Windows
 	if in.State.Paused && !in.State.Finished {
-		s.Pause = &Pause{in.State.PausedBy, in.State.PausedAt, in.State.FleetPause}
+		s.Pause = &Pause{in.State.PausedBy, in.State.PausedAt, in.State.FleetPause, in.State.RequestedRevert()}
 	}
 	if in.Offer != nil && s.Plan != nil && !s.Plan.Running {
 		s.Plan.Timing, s.Plan.Hold = schedule.Describe(in.Config.Windows, *in.Offer, in.Now), in.OfferHold

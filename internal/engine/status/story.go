@@ -214,7 +214,7 @@ func describeActivity(in Input, s Status) Story {
 	open, isOpen := in.State.OpenStep()
 	switch {
 	case phases.Paused(in.State):
-		return describePaused(in)
+		return offerRevert(in, s.Revert, describePaused(in))
 	case in.Hold != nil:
 		return held(in)
 	case in.Decision.Verb == phases.Ask && in.Decision.Offer != nil:

@@ -55,6 +55,9 @@ func pausing(in Input, step plan.Step, out Story) Story {
 	if in.State.Section().SpansSteps() {
 		after = "the steps that must not be interrupted"
 	}
+	if in.State.RequestedRevert() != "" {
+		after += ", to offer the revert"
+	}
 	out.Headline, out.Why, out.Act = "Pausing after "+after+".", out.Headline, nil
 	return out
 }

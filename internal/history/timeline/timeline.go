@@ -141,7 +141,11 @@ func (t *builder) addNotice(e record.Event) {
 	case record.KindRetried:
 		t.addEvent(e, Said, b.Retried.Why, "retried the step")
 	case record.KindPaused:
-		t.addEvent(e, Said, map[bool]string{true: "with its wave or the whole fleet"}[b.Fleet], "paused")
+		detail := map[bool]string{true: "with its wave or the whole fleet"}[b.Fleet]
+		if b.RevertTo != "" {
+			detail = "for a revert to " + string(b.RevertTo)
+		}
+		t.addEvent(e, Said, detail, "paused")
 	case record.KindResumed:
 		t.addEvent(e, Said, "", "resumed")
 	case record.KindAccepted:

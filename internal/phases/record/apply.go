@@ -61,6 +61,7 @@ func (s *State) apply(e Event) error {
 		return s.retried(e)
 	case KindPaused:
 		s.Paused, s.PausedAt, s.PausedBy, s.FleetPause = true, e.Time, e.Actor, e.Body.Fleet
+		s.PausedFor = e.Body.RevertTo
 		if s.Run != nil && s.Run.Plan.Revert { // its override does not end with the fault
 			return nil
 		}
@@ -250,6 +251,7 @@ func (s *State) approve(a Approved, e Event) {
 	s.Blocked, s.Healed, s.Finished, s.RevertedAt = nil, false, false, time.Time{}
 	if !a.Plan.AdHoc { // after a drill or a cleanup, the scheduled plan is still the next one, and still paused
 		s.Scheduled, s.Canceled, s.Paused, s.Reversed, s.VoidedRevert = nil, nil, false, a.Plan.Revert, ""
+		s.FleetWithdrawn = false
 	}
 	if !a.Plan.Revert && !a.Plan.Suspends() && a.Plan.Phase.Index() > s.Reached.Index() {
 		s.Reached = a.Plan.Phase

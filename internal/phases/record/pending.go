@@ -18,6 +18,15 @@ func (s State) HeldForRevert() bool {
 	return s.RevertPending() && !goesBack
 }
 
+// RequestedRevert returns the target of the revert for which the migration is paused, or "".
+// The request approves nothing, and ends with the pause.
+func (s State) RequestedRevert() cluster.Phase {
+	if !s.Paused {
+		return ""
+	}
+	return s.PausedFor
+}
+
 // Target is the value of `revert --to` that selects the approved plan.
 func (a Agreed) Target() cluster.Phase {
 	if strings.HasPrefix(a.Plan, "back-from-") {

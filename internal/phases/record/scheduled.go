@@ -54,6 +54,8 @@ func (s *State) unschedule(e Event) error {
 		}
 		if s.Scheduled = nil; u.Why != "" {
 			s.Canceled = &Cancellation{u, e.Time}
+		} else if e.Body.Fleet {
+			s.FleetWithdrawn = true
 		} else { // an operator has withdrawn it
 			s.Reversed = true
 		}

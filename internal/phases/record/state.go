@@ -34,9 +34,13 @@ type State struct {
 	PausedBy string
 	// FleetPause: the pause ends when the wave or the fleet is resumed.
 	FleetPause bool
-	Files      map[int32]string // SHA-256 each node's file must have
-	Short      map[string]int
-	Accepted   []gates.Acceptance
+	// PausedFor is the revert target of the last pause. See RequestedRevert.
+	PausedFor cluster.Phase
+	// FleetWithdrawn: the next plan needs an approval, as with Reversed, but that of its wave is enough.
+	FleetWithdrawn bool
+	Files          map[int32]string // SHA-256 each node's file must have
+	Short          map[string]int
+	Accepted       []gates.Acceptance
 	// Agreed is the first of two approvals, until the second starts its plan.
 	Agreed *Agreement
 	// Scheduled is the approval of a plan that has not started; Canceled the last one that lapsed.

@@ -29,6 +29,8 @@ type Hold struct {
 	Reason Reason     `json:"reason"`
 	Why    string     `json:"why"`
 	Until  *time.Time `json:"until"` // null if that is not known
+	// Clusters are the other migrations that it waits for.
+	Clusters []string `json:"clusters,omitempty"`
 }
 
 // Grace is how long after a chosen time a plan may still start. The operator who chose it may have left.
@@ -85,7 +87,7 @@ func OfPlan(w *config.Windows, p plan.Plan, notBefore, now time.Time) *Hold {
 		}
 	}
 	if from.After(now) {
-		return &Hold{Time, "it is scheduled for " + Clock(from), &from}
+		return &Hold{Reason: Time, Why: "it is scheduled for " + Clock(from), Until: &from}
 	}
 	return nil
 }
@@ -109,7 +111,7 @@ func OfStep(w *config.Windows, step plan.Step, now time.Time) *Hold {
 }
 
 func waitFor(window calendar.Window) *Hold {
-	return &Hold{Window, "the next change window that is long enough opens on " + Clock(window.Start), &window.Start}
+	return &Hold{Reason: Window, Why: "the next change window that is long enough opens on " + Clock(window.Start), Until: &window.Start}
 }
 
 // Clock formats a time in UTC, like every other time in a status or on a page.

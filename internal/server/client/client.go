@@ -32,6 +32,7 @@ type Refusal struct {
 	Exit    int
 	Message string
 	Plan    *status.Plan // the one to read, where its digest was missing or stale
+	Paused  bool         // the revert has not started, but the migration is paused for it
 }
 
 // UnknownName is the code of a refusal for a migration that the service does not have.
@@ -303,11 +304,12 @@ func (c *Client) refusal(answer *http.Response) error {
 		Code   string       `json:"code"`
 		Exit   int          `json:"exit"`
 		Plan   *status.Plan `json:"plan"`
+		Paused bool         `json:"paused"`
 	}
 	if json.Unmarshal(text, &p) != nil || p.Code == "" {
 		return &UnreachableError{Server: c.server, Cause: fmt.Errorf("the server is not a migrator service: HTTP %s", answer.Status)}
 	}
-	return &Refusal{Code: p.Code, Exit: p.Exit, Message: p.Detail, Plan: p.Plan}
+	return &Refusal{Code: p.Code, Exit: p.Exit, Message: p.Detail, Plan: p.Plan, Paused: p.Paused}
 }
 
 // unit is where the package puts the service's systemd unit.

@@ -37,7 +37,7 @@ func (c *Client) Readiness(ctx context.Context) (out readiness.Report, err error
 	return out, err
 }
 
-// CommandFleet sends advance, pause or resume. A rejection by a cluster is a result, not an error.
+// CommandFleet sends advance, pause, resume or withdraw. A rejection by a cluster is a result, not an error.
 func (c *Client) CommandFleet(ctx context.Context, verb string, command FleetCommand) (out waves.Results, err error) {
 	answer, err := c.post(ctx, fleetPath+"/"+verb, command)
 	if err != nil {

@@ -22,7 +22,7 @@ func formFieldsOf(route string) []string {
 	switch route {
 	case fleetPath + "/advance":
 		return []string{"actor", "at", "confirm.NAME", "digest.NAME"}
-	case fleetPath + "/pause", fleetPath + "/resume":
+	case fleetPath + "/pause", fleetPath + "/resume", fleetPath + "/withdraw":
 		return []string{"actor", "wave"}
 	}
 	return formFields

@@ -17,6 +17,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/digests"
 	"migrator/internal/phases/gates"
+	"migrator/web"
 )
 
 const (
@@ -43,7 +44,7 @@ func approves(verb orchestrate.Verb) bool {
 // order is the body of a command, as JSON or as a form of the page.
 type order struct {
 	Digest    string           `json:"digest" description:"advance, revert, node, repair: the digest of the reviewed plan, or at least its first 8 characters"`
-	Confirm   string           `json:"confirm" description:"the migration's name, required for an irreversible plan or a revert"`
+	Confirm   string           `json:"confirm" description:"the migration's name, required for an irreversible plan or a revert; a revert with it pauses a plan in progress, even without a digest"`
 	Accept    string           `json:"accept" description:"advance: an availability gate to override, or a lost broker such as broker-3; withdraw: the gate whose overrides end"`
 	Reason    string           `json:"reason" description:"the reason for an override, or for abandoning a plan"`
 	Skip      string           `json:"skip" description:"advance: an optional upgrade plan to skip"`
@@ -52,7 +53,7 @@ type order struct {
 	Node      *int32           `json:"node" description:"node: the node's ID"`
 	Nodes     string           `json:"nodes" description:"node restart, in place of node: brokers, controllers or all"`
 	Actor     string           `json:"actor" description:"the operator's name, if the service has no individual users"`
-	To        string           `json:"to" description:"revert: load, initial or software"`
+	To        string           `json:"to" description:"revert: load, initial or software; pause: the revert to offer at the next safe point"`
 	Rehearsal *gates.Rehearsal `json:"rehearsal" description:"rehearsal: the summary of a successful rehearsal's evidence; migrator migration rehearsal add fills it in"`
 	// Stopped is since when, in milliseconds of 1970, the block has been that a retry is
 	// for: one that came since was read by nobody. Empty: whatever blocks.
@@ -89,6 +90,9 @@ func (s *Server) command(verb orchestrate.Verb) echo.HandlerFunc {
 			now = s.tried(ctx, m, before)
 		} else {
 			now = s.settled(ctx, m, verb, o)
+		}
+		if verb == orchestrate.Pause && o.page == "/back" { // the plan appears there at the safe point
+			return s.redirect(c, http.StatusSeeOther, web.RevertURL(name, cluster.Phase(o.To)))
 		}
 		if isForm(c) {
 			return s.redirect(c, http.StatusSeeOther, o.next()+"?name="+url.QueryEscape(name))

@@ -25,11 +25,12 @@ type waveQuery struct {
 func (s *Server) fleetOperations() []operation {
 	form := []int{http.StatusSeeOther, http.StatusUnprocessableEntity}
 	out := []operation{
-		{http.MethodGet, fleetPath, "get the waves, and the calendar of the next seven days", s.fleet, struct{}{}, waves.Fleet{}, "", "getFleet", []int{304}},
+		{http.MethodGet, fleetPath, "get the waves, the clusters that hold others, and the calendar of the next seven days", s.fleet, struct{}{}, waves.Fleet{}, "", "getFleet", []int{304}},
 		{http.MethodGet, fleetPath + "/plans", "review the plans that need approval, grouped by their changes", s.fleetPlans, waveQuery{}, waves.Review{}, "", "getFleetPlans", []int{304, 400}},
 		{http.MethodPost, fleetPath + "/advance", "approve several plans, each by its digest; check `failed` in the response", requireOperator(s.approveFleet), fleetApproval{}, waves.Results{}, "", "advanceFleet", form},
 		{http.MethodPost, fleetPath + "/pause", "pause a wave or all clusters; check `failed` in the response", requireOperator(s.commandFleet(orchestrate.Pause)), fleetSelection{}, waves.Results{}, "", "pauseFleet", form},
 		{http.MethodPost, fleetPath + "/resume", "resume a wave or all clusters, except those that were paused individually", requireOperator(s.commandFleet(orchestrate.Resume)), fleetSelection{}, waves.Results{}, "", "resumeFleet", form},
+		{http.MethodPost, fleetPath + "/withdraw", "cancel the approvals of waiting plans in a wave or all clusters; check `failed` in the response", requireOperator(s.commandFleet(orchestrate.Withdraw)), fleetSelection{}, waves.Results{}, "", "withdrawFleet", form},
 		{http.MethodGet, fleetPath + "/readiness", "get the readiness report from the latest polls", func(c echo.Context) error { return answer(c, s.readiness()) }, struct{}{}, readiness.Report{}, "", "getReadiness", []int{304}},
 	}
 	return append(out, s.readinessDownloads()...)
@@ -37,7 +38,7 @@ func (s *Server) fleetOperations() []operation {
 
 func (s *Server) fleet(c echo.Context) error {
 	all := s.statuses()
-	return answer(c, waves.Fleet{Waves: waves.List(all), Calendar: waves.Calendar(all, s.opts.Now())})
+	return answer(c, waves.Fleet{Waves: waves.List(all), Calendar: waves.Calendar(all, s.opts.Now()), Holders: waves.Holders(all)})
 }
 
 func (s *Server) fleetPlans(c echo.Context) error {

@@ -34,7 +34,7 @@ type addressed struct {
 	orchestrate.Command
 }
 
-// commandFleet pauses or resumes a wave or all clusters.
+// commandFleet sends pause, resume or withdraw to a wave or all clusters.
 func (s *Server) commandFleet(verb orchestrate.Verb) echo.HandlerFunc {
 	return func(c echo.Context) error {
 		wave, err := waveNumber(c)
@@ -51,11 +51,22 @@ func (s *Server) commandFleet(verb orchestrate.Verb) echo.HandlerFunc {
 		}
 		var commands []addressed
 		for _, cluster := range clusters {
-			if verb == orchestrate.Pause && cluster.RunStatus != status.Finished || cluster.Pause != nil {
+			if appliesTo(verb, cluster) {
 				commands = append(commands, addressed{cluster.Name, orchestrate.Command{Verb: verb}})
 			}
 		}
 		return s.dispatch(c, selection.Actor, commands)
+	}
+}
+
+func appliesTo(verb orchestrate.Verb, s status.Status) bool {
+	switch verb {
+	case orchestrate.Resume:
+		return s.Pause != nil
+	case orchestrate.Withdraw:
+		return waves.Withdrawable(s)
+	default:
+		return s.RunStatus != status.Finished
 	}
 }
 
@@ -137,6 +148,8 @@ func (s *Server) deliver(ctx context.Context, a addressed) waves.Result {
 		out.Outcome = waves.Paused
 	case a.Verb == orchestrate.Resume:
 		out.Outcome = waves.Resumed
+	case a.Verb == orchestrate.Withdraw:
+		out.Outcome = waves.Withdrawn
 	case now.Approvals.Half(a.Digest):
 		out.Outcome, out.Detail = waves.Pending, now.Approvals.Text()
 	case now.Scheduled != nil:

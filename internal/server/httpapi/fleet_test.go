@@ -133,11 +133,38 @@ func TestFleet_EachClusterAnswersForItself(t *testing.T) {
 	})
 }
 
+func TestFleetWithdraw_LeavesTheWaveApprovable(t *testing.T) {
+	withFleet(t, func(*config.Migration) {}, func(f simulatedFleet) {
+		approval := f.review()
+		approval.At, approval.Plans[0].Digest = time.Now().Add(time.Minute), approval.Plans[0].Digest[:12]
+		f.expect("operator", "advance", approval, "a scheduled", "b scheduled", "c scheduled")
+		f.expect("operator", "withdraw", fleetSelection{Wave: 2}, "c withdrawn")
+		if page := getPageAs(f.Server, "/all", f.tokens["operator"]); !strings.Contains(page, ">Withdraw 2 approvals<") {
+			f.t.Errorf("no button in %s", page)
+		}
+		f.expect("operator", "withdraw", fleetSelection{}, "a withdrawn", "b withdrawn")
+		f.expect("operator", "withdraw", fleetSelection{})
+		time.Sleep(time.Until(approval.At) + 10*time.Second)
+		f.expect("operator", "advance", f.review(), "a started", "b started", "c scheduled")
+	})
+}
+
+func TestFleet_NamesTheClusterThatHoldsOthers(t *testing.T) {
+	chain := func(m *config.Migration) { m.After = map[string][]string{"b": {"c"}}[m.Name] }
+	withFleet(t, chain, func(f simulatedFleet) {
+		for path, want := range map[string]string{"/all": ">a</a> <span>holds 2 clusters", fleetPath: `"holders":[{"name":"a","holds":["b","c"]`} {
+			if page := getPageAs(f.Server, path, f.tokens["viewer"]); !strings.Contains(page, want) {
+				f.t.Errorf("%s lacks %s: %s", path, want, page)
+			}
+		}
+	})
+}
+
 func TestFleet_FinalizeNeedsTheRoleEachNameAndTwoApprovers(t *testing.T) {
 	withFleet(t, func(m *config.Migration) { m.Approve, m.Approvals = nil, 2 }, func(f simulatedFleet) {
 		approval := f.review()
 		approval.Plans[0].Confirm, approval.Plans[1].Confirm = "a", "a"
-		for _, verb := range []string{"advance", "pause", "resume"} {
+		for _, verb := range []string{"advance", "pause", "resume", "withdraw"} {
 			if code := post(f.Server, fleetPath+"/"+verb, "{}", bearer(f.tokens["viewer"])).Code; code != http.StatusForbidden {
 				f.t.Errorf("%s by a viewer: HTTP %d", verb, code)
 			}
@@ -151,6 +178,9 @@ func TestFleet_FinalizeNeedsTheRoleEachNameAndTwoApprovers(t *testing.T) {
 		}
 		approval.Plans[1].Confirm = "b"
 		f.expect("second", "advance", approval, "a started", "b approval-pending", "c rejected confirm")
+		f.await("a", func(s status.Status) bool { return !s.Uncommitted })
+		f.expect("operator", "withdraw", fleetSelection{}, "b rejected role")
+		f.expect("first", "withdraw", fleetSelection{}, "b withdrawn")
 	})
 }
 

@@ -97,6 +97,9 @@ func (s *Server) refusedPage(c echo.Context, p *problem) bool {
 		return false
 	}
 	notice := web.Refused(p.Code, p.Detail)
+	if p.Paused {
+		notice.Title = "The revert has not started yet. The migration is paused for it."
+	}
 	var err error
 	if v, ok := s.views()[c.FormValue("page")]; ok {
 		err = s.drawView(c, p.Status, v, notice)

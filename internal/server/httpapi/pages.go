@@ -173,6 +173,7 @@ func (s *Server) revertView(c echo.Context, m Machine, n *web.Notice) (string, f
 		return "", nil, err
 	}
 	page := web.NewRevertPage(m.Status(), found.To, found.Plan, found.Why, n, s.opts.Now())
+	page.CanPause = page.CanPause && permissionsOf(c, nil).Command == ""
 	return "back-page", &page, nil
 }
 

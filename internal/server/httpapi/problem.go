@@ -23,7 +23,8 @@ type problem struct {
 	Code   string `json:"code"`
 	Exit   int    `json:"exit"`
 	// Plan is the one to read, where its digest was missing or stale.
-	Plan *status.Plan `json:"plan,omitempty"`
+	Plan   *status.Plan `json:"plan,omitempty"`
+	Paused bool         `json:"paused,omitempty" description:"the revert has not started, but the migration is paused for it"`
 }
 
 func (p *problem) Error() string { return p.Detail }
@@ -45,7 +46,7 @@ func problemOf(err error) *problem {
 	case errors.As(err, &p):
 		return p
 	case errors.As(err, &refusal):
-		return &problem{Status: refusalStatus(refusal), Code: refusal.Code, Exit: refusal.Exit, Detail: refusal.Message, Plan: refusal.Plan}
+		return &problem{Status: refusalStatus(refusal), Code: refusal.Code, Exit: refusal.Exit, Detail: refusal.Message, Plan: refusal.Plan, Paused: refusal.Paused}
 	case errors.As(err, &echoed):
 		return &problem{Status: echoed.Code, Code: "http", Exit: 1, Detail: fmt.Sprint(echoed.Message)}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):

@@ -46,6 +46,11 @@ func (s *Server) previewRevert(c echo.Context, m Machine) (revertResponse, error
 	if out.To != cluster.Initial && out.To != cluster.Load && out.To != plan.FormerSoftware {
 		return out, usage("to=%q must be initial, load or software", out.To)
 	}
+	// A preview would wait for the restarting node, and delay the page with the button that pauses.
+	if m.Status().RevertAwaitsStep() {
+		out.Why = "A step is in progress, and the revert plan depends on its result."
+		return out, nil
+	}
 	out.Plan, out.Why = s.preview(c, m, orchestrate.Command{Verb: orchestrate.Revert, To: out.To})
 	return out, nil
 }

@@ -11,8 +11,9 @@ import (
 
 // Fleet is the waves with the calendar.
 type Fleet struct {
-	Waves    []Wave `json:"waves"`
-	Calendar []Day  `json:"calendar"`
+	Waves    []Wave   `json:"waves"`
+	Calendar []Day    `json:"calendar"`
+	Holders  []Holder `json:"holders"`
 }
 
 // Day is one day in UTC.

@@ -17,6 +17,7 @@ const (
 	Pending   Outcome = "approval-pending" // it needs a second approver
 	Paused    Outcome = "paused"
 	Resumed   Outcome = "resumed"
+	Withdrawn Outcome = "withdrawn"
 	Rejected  Outcome = "rejected"
 	Unknown   Outcome = "unknown" // the command may still take effect
 )
@@ -24,7 +25,7 @@ const (
 // Result is one cluster's answer to a fleet command.
 type Result struct {
 	Name    string  `json:"name"`
-	Outcome Outcome `json:"outcome" enum:"started,scheduled,approval-pending,paused,resumed,rejected,unknown"`
+	Outcome Outcome `json:"outcome" enum:"started,scheduled,approval-pending,paused,resumed,withdrawn,rejected,unknown"`
 	Code    string  `json:"code,omitempty"` // of a failure, as in a problem document
 	Detail  string  `json:"detail"`
 }

@@ -18,9 +18,10 @@ type Wave struct {
 	Clusters []string `json:"clusters"`
 	Finished int      `json:"finished"`
 	// These count the clusters that a fleet command would change.
-	Approvable int `json:"approvable"`
-	Pausable   int `json:"pausable"`
-	Resumable  int `json:"resumable"`
+	Approvable   int `json:"approvable"`
+	Pausable     int `json:"pausable"`
+	Resumable    int `json:"resumable"`
+	Withdrawable int `json:"withdrawable"`
 }
 
 // List returns the waves in order.
@@ -41,6 +42,9 @@ func (w *Wave) add(s status.Status) {
 	if _, excluded := exclusion(s); !excluded {
 		w.Approvable++
 	}
+	if Withdrawable(s) {
+		w.Withdrawable++
+	}
 	switch {
 	case s.RunStatus == status.Finished:
 		w.Finished++
@@ -49,6 +53,11 @@ func (w *Wave) add(s status.Status) {
 	case s.Pause.Fleet:
 		w.Resumable++
 	}
+}
+
+// Withdrawable reports whether a forward plan has an approval and has not changed the cluster yet.
+func Withdrawable(s status.Status) bool {
+	return s.Scheduled != nil || s.Uncommitted || s.Approvals.Pending() && !s.Approvals.Revert
 }
 
 // Select returns the clusters of a wave, or all for wave 0.
