@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"migrator/internal/base/shellquote"
+	"migrator/internal/base/cmdline"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/diffgroup"
 	"migrator/internal/phases/plan"
@@ -44,7 +44,7 @@ func hostCommands(steps []status.StepView, nodes []status.Node) []HostCommand {
 			if len(out) == maxHostCommands {
 				return append(out, HostCommand{Kind: "to list the others", Line: "migrator plan --json"})
 			}
-			out = append(out, HostCommand{Kind: a.Kind, Where: cmp.Or(node.Host, a.Server), Line: shellquote.Join(a.Argv), argv: a.Argv, node: node})
+			out = append(out, HostCommand{Kind: a.Kind, Where: cmp.Or(node.Host, a.Server), Line: cmdline.Join(a.Argv), argv: a.Argv, node: node})
 		}
 	}
 	return out

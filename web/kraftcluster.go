@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/quorum"
 )
 
@@ -76,7 +77,7 @@ func NewKRaftClusterPage(r quorum.Report, now time.Time) KRaftClusterPage {
 }
 
 func newDiagnosis(r quorum.Report, now time.Time) Diagnosis {
-	out := Diagnosis{Cluster: kraftCluster(r, now), Command: "migrator quorum status " + r.Name}
+	out := Diagnosis{Cluster: kraftCluster(r, now), Command: cmdline.For(r.Name, "migrator quorum status").String()}
 	for _, controller := range r.Health.Controllers {
 		row := ControllerRow{controller, "fail"}
 		if controller.Alive {

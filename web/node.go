@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/base/shellquote"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/timeline"
 	"migrator/internal/kafka/cluster"
@@ -59,7 +59,7 @@ func NewNodePage(s status.Status, id int32, log Log, events []timeline.Event, no
 	}
 	out.Title = s.Name + ": " + out.Node.Name
 	out.Again, out.RefreshSeconds = out.Node.URL, 15 // each update reads the log on the node
-	out.Commands = []Command{{"server log", fmt.Sprintf("migrator node logs %s --node %d", s.Name, id)}}
+	out.Commands = []Command{{"server log", cmdline.For(s.Name, "migrator node logs --node %v", id).String()}}
 	if n := s.Nodes[i]; n.Role == cluster.Broker && !n.Lost && out.Node.Tile.health == status.NodeFailed {
 		out.Lose = fmt.Sprintf("%s-%d", n.Role, id)
 	}
@@ -86,7 +86,7 @@ func commandsFor(id int32, st plan.Step) []Command {
 	var out []Command
 	for _, a := range st.Actions {
 		if a.Node != nil && *a.Node == id && len(a.Argv) > 0 && (a.Kind == plan.Stop || a.Kind == plan.Start) {
-			out = append(out, Command{string(a.Kind), shellquote.Join(a.Argv)})
+			out = append(out, Command{string(a.Kind), cmdline.Join(a.Argv)})
 		}
 	}
 	return out

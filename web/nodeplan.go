@@ -4,7 +4,7 @@ import (
 	"net/url"
 	"time"
 
-	"migrator/internal/base/shellquote"
+	"migrator/internal/base/cmdline"
 	"migrator/internal/engine/status"
 )
 
@@ -30,7 +30,7 @@ func NewNodePlanPage(s status.Status, kind, node string, p *status.Plan, why str
 		if node != "" {
 			argv = append(argv, "--node", node)
 		}
-		out.Command = shellquote.Join(argv)
+		out.Command = cmdline.Join(argv)
 	}
 	return out
 }

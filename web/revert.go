@@ -4,6 +4,7 @@ import (
 	"net/url"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
@@ -57,7 +58,7 @@ func NewRevertPage(s status.Status, to cluster.Phase, p *status.Plan, why string
 	out.AwaitsStep = s.RevertAwaitsStep()
 	if p != nil {
 		out.Digest, out.FirstApproval = p.Digest, firstApproval(s, true)
-		out.Command = "migrator revert " + s.Name + " --to " + string(to) + " --digest " + p.Digest
+		out.Command = cmdline.For(s.Name, "migrator revert --to %v --digest %v", to, p.Digest).String()
 	}
 	return out
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/engine/status/waves"
 )
 
@@ -21,12 +22,12 @@ type ReviewPage struct {
 
 // NewReviewPage shows the plans of a wave, or of all clusters for wave 0.
 func NewReviewPage(wave int, r waves.Review, denied map[string]string) ReviewPage {
-	scope, flag := "All clusters", "--all"
+	scope, command := "All clusters", cmdline.New("migrator fleet approve --all")
 	if wave > 0 {
-		scope, flag = fmt.Sprint("Wave ", wave), fmt.Sprint("--wave ", wave)
+		scope, command = fmt.Sprint("Wave ", wave), cmdline.New("migrator fleet approve --wave %v", wave)
 	}
 	out := ReviewPage{Frame: Frame{Title: scope + ": Review", Again: fmt.Sprint("/review?wave=", wave), RefreshSeconds: 5, Digest: r.Digest},
-		Review: r, Denied: denied, Heading: scope + ": " + counted(len(r.Members()), "plan") + " to review", Command: "migrator fleet approve " + flag}
+		Review: r, Denied: denied, Heading: scope + ": " + counted(len(r.Members()), "plan") + " to review"}
 	for _, g := range r.Groups {
 		if out.Irreversible = out.Irreversible || g.Irreversible; g.Outlier {
 			out.Outliers += len(g.Clusters)
@@ -34,9 +35,10 @@ func NewReviewPage(wave int, r waves.Review, denied map[string]string) ReviewPag
 	}
 	for _, m := range r.Members() {
 		if denied[m.Name] != "" { // the form has no checkbox for it
-			out.Command += " --except " + m.Name
+			command = command.With("--except %v", m.Name)
 		}
 	}
+	out.Command = command.String()
 	allowed := slices.DeleteFunc(r.Members(), func(m waves.Member) bool { return denied[m.Name] != "" })
 	out.FirstOfTwo = slices.ContainsFunc(allowed, func(m waves.Member) bool { return m.Approvals > 1 })
 	switch {

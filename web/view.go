@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
@@ -203,11 +204,11 @@ func commandLines(s status.Status, c Commands) []status.Act {
 	add(c.CanPause && len(s.Problems) == 0, c.Pause)
 	add(c.CanResume, c.Resume)
 	add(c.CanRetry && s.Story.Problem == "", c.Retry)
-	add(c.CanAdvance && s.Story.Problem == "", "migrator advance "+s.Name)
-	add(c.CanWithdraw, "migrator migration withdraw "+s.Name)
-	add(s.Abandonable, "migrator migration abandon "+s.Name)
-	add(s.Skippable() != "", "migrator migration skip "+s.Name+" --plan "+s.Skippable())
-	add(s.Story.State == status.StoryDone, "migrator migration evidence "+s.Name)
+	add(c.CanAdvance && s.Story.Problem == "", cmdline.For(s.Name, "migrator advance").String())
+	add(c.CanWithdraw, cmdline.For(s.Name, "migrator migration withdraw").String())
+	add(s.Abandonable, cmdline.For(s.Name, "migrator migration abandon").String())
+	add(s.Skippable() != "", cmdline.For(s.Name, "migrator migration skip --plan %v", s.Skippable()).String())
+	add(s.Story.State == status.StoryDone, cmdline.For(s.Name, "migrator migration evidence").String())
 	return out
 }
 
@@ -220,8 +221,8 @@ func phaseOf(s status.Status) string {
 
 // commands: the one possible action, or why there is none.
 func commands(s status.Status) Commands {
-	c := Commands{Pause: "migrator pause " + s.Name, Resume: "migrator resume " + s.Name, Retry: "migrator retry " + s.Name,
-		Drill: "migrator migration drill " + s.Name}
+	c := Commands{Pause: cmdline.For(s.Name, "migrator pause").String(), Resume: cmdline.For(s.Name, "migrator resume").String(), Retry: cmdline.For(s.Name, "migrator retry").String(),
+		Drill: cmdline.For(s.Name, "migrator migration drill").String()}
 	c.CanPause, c.PauseWhen = pauseButton(s)
 	c.CanCompare = canCompare(s)
 	c.CanResume = s.RunStatus == status.Paused || s.Pause != nil && s.Blocked != nil && !s.Blocked.Journal
@@ -246,7 +247,7 @@ func commands(s status.Status) Commands {
 		return c
 	}
 	c.CanAdvance, c.Ask = true, s.Plan.Final()
-	c.Advance = fmt.Sprintf("migrator advance %s --digest %s", s.Name, s.Plan.Digest)
+	c.Advance = cmdline.For(s.Name, "migrator advance --digest %v", s.Plan.Digest).String()
 	return c
 }
 
@@ -255,7 +256,7 @@ func gate(g status.Gate, name string, now time.Time) Gate {
 	if g.Pending {
 		out.Verdict, out.Icon, out.ToDo = "waiting", icon("running"), ""
 	} else if g.Kind == "availability" && g.Verdict == "fail" && len(g.Subjects) > 0 && !g.Accepted {
-		out.Accept = fmt.Sprintf("migrator gate override %s --gate %s", name, g.Name)
+		out.Accept = cmdline.For(name, "migrator gate override --gate %v", g.Name).String()
 	}
 	return out
 }

@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 )
@@ -37,7 +38,7 @@ type Page struct {
 
 // New parses the templates; an error means the program was built wrong.
 func New() (*Page, error) {
-	set, err := template.New("").Funcs(prefixFunc("")).Funcs(template.FuncMap{"icon": icon, "counted": counted, "join": strings.Join, "explain": explainLines, "prose": prose, "capitalize": humanize.Capitalize, "diffLines": diffLines, "advice": status.Advice}).ParseFS(templates, "templates/*.html")
+	set, err := template.New("").Funcs(prefixFunc("")).Funcs(template.FuncMap{"icon": icon, "counted": counted, "join": strings.Join, "command": cmdline.Join, "explain": explainLines, "prose": prose, "capitalize": humanize.Capitalize, "diffLines": diffLines, "advice": status.Advice}).ParseFS(templates, "templates/*.html")
 	if err != nil {
 		return nil, fmt.Errorf("parse the dashboard templates: %w", err)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 	"migrator/internal/engine/status/summary"
@@ -23,7 +24,7 @@ func printMostUrgent(w io.Writer, all []status.Status) error {
 	all = slices.SortedStableFunc(slices.Values(all), func(a, b status.Status) int { return rank(a) - rank(b) })
 	err := printStories(w, all[:min(len(all), maxSummaries)], time.Now())
 	if more := len(all) - maxSummaries; err == nil && more > 0 {
-		return printText(w, fmt.Sprintf("\n%s attention. For the next one, run: migrator status %s\n", humanize.Count(more, "more cluster needs", "more clusters need"), all[maxSummaries].Name))
+		return printText(w, fmt.Sprintf("\n%s attention. For the next one, run: %s\n", humanize.Count(more, "more cluster needs", "more clusters need"), cmdline.For(all[maxSummaries].Name, "migrator status")))
 	}
 	return err
 }

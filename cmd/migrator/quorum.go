@@ -9,10 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/homedir"
-	"migrator/internal/base/shellquote"
 	"migrator/internal/config"
 	"migrator/internal/engine/recoveryrun"
+	"migrator/internal/quorum"
 	"migrator/internal/quorum/quorumread"
 )
 
@@ -76,7 +77,7 @@ type quorumTarget struct {
 	cluster config.Migration
 	reader  *quorumread.Reader
 	// Both fields are empty if the quorum was selected by address.
-	selector string // arguments that select the same quorum in another command
+	selector quorum.Selector
 	dir      string // journal directory; also empty if there is no home directory
 }
 
@@ -89,7 +90,7 @@ func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, e
 	case f.login != "" || f.brokerLogin != "" || len(f.brokers) > 0:
 		return quorumTarget{}, usagef("--command-config and --brokers require --controllers: otherwise migrations.yaml provides both")
 	case len(args) > 0 && strings.Contains(args[0], ":") && cmd.Flags().Lookup("controllers") != nil:
-		return quorumTarget{}, usagef("pass addresses with a flag: %s --controllers %s", cmd.CommandPath(), args[0])
+		return quorumTarget{}, usagef("pass addresses with a flag: %s %s", cmd.CommandPath(), cmdline.New("--controllers %v", args[0]))
 	case f.config == "" && !isConfig(strings.Join(args, "")) && !slices.ContainsFunc(defaultConfigPaths(), exists):
 		return quorumTarget{}, usagef("no migrations.yaml was found: specify one with --config FILE (`migrator quorum --help` shows a short example). To check a quorum, addresses are enough: migrator quorum status --controllers c1:9093,c2:9093,c3:9093")
 	}
@@ -107,7 +108,7 @@ func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, e
 	if cmd.Flags().Changed("data") {
 		selector = append(selector, "--data", p.DataDir)
 	}
-	t := quorumTarget{cluster: m, reader: quorumread.New(m), selector: shellquote.Join(selector)}
+	t := quorumTarget{cluster: m, reader: quorumread.New(m), selector: selector}
 	if data, homeErr := homedir.Path(cmp.Or(p.DataDir, "~/.local/state/migrator")); homeErr == nil {
 		t.dir = recoveryrun.Dir(data, m.Name)
 	}

@@ -10,7 +10,7 @@ import (
 // planAbort makes the command plan the abort of the unfinished run.
 func (r *repair) planAbort(last *recoveryrun.Run) error {
 	if !last.Open() {
-		return recovery.Refuse("there is no unfinished recovery to abort. Run `migrator quorum status %s`", r.target.selector)
+		return recovery.Refuse("there is no unfinished recovery to abort. Run %s", r.target.selector.Command("status").Code())
 	}
 	failed, done := last.Plan, slices.Clone(last.Details)
 	r.build = func(s recovery.Survey, w recovery.Options) (recovery.Plan, error) {

@@ -48,7 +48,7 @@ func (r *repair) announceStart(ctx context.Context, run *recoveryrun.Run) (annou
 		started <- notify.Announce(ctx, r.target.cluster, start)
 	}()
 	return func(failure error) {
-		end := notify.PlanEvent{Kind: notify.QuorumPlanFinished, Headline: name + " finished.", ToDo: "Check the result with `migrator quorum status " + r.target.selector + "`."}
+		end := notify.PlanEvent{Kind: notify.QuorumPlanFinished, Headline: name + " finished.", ToDo: "Check the result with " + r.target.selector.Command("status").Code() + "."}
 		if failure != nil {
 			end = notify.PlanEvent{Kind: notify.QuorumPlanFailed, Headline: name + " failed.", Why: secrets.Redact(failure.Error()), ToDo: r.nextAfterFailure(run)}
 		}
@@ -65,5 +65,5 @@ func (r *repair) nextAfterFailure(run *recoveryrun.Run) string {
 	if recovery.Abortable(run.Plan, len(run.Details)) {
 		text = r.target.checker().AbortHint() + " "
 	}
-	return text + fmt.Sprintf("To resume, run `migrator quorum %s %s`.", recovery.Command(run.Plan.Verb), r.target.selector)
+	return text + fmt.Sprintf("To resume, run %s.", r.target.selector.Command(recovery.Command(run.Plan.Verb)).Code())
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/base/shellquote"
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config/secrets"
 	"migrator/internal/configgen"
 	"migrator/internal/datadir/journal"
@@ -177,7 +177,7 @@ func (r *repair) run() error {
 		}
 	case last.Open() && !r.replan:
 		if last.Plan.Verb != r.verb || r.namesOtherNode(last.Plan) || r.digest != "" && !digests.Match(r.digest, last.Plan.Digest) {
-			return recovery.Refuse("plan %s is unfinished: resume it with `migrator quorum %s %s`, or replace it with --replan", last.Plan.Digest, recovery.Command(last.Plan.Verb), r.target.selector)
+			return recovery.Refuse("plan %s is unfinished: resume it with %s, or replace it with --replan", last.Plan.Digest, r.target.selector.Command(recovery.Command(last.Plan.Verb)).Code())
 		}
 		r.printProgress(fmt.Sprintf("Resuming plan %s, which %s approved at %s.", last.Plan.Digest, last.By, last.At.UTC().Format(time.RFC3339)))
 		return r.resume(j)
@@ -225,7 +225,7 @@ func (r *repair) namesOtherNode(p recovery.Plan) bool {
 
 func (r *repair) plan() (recovery.Plan, error) {
 	if r.verb == recovery.VerbReplace && !r.cmd.Flags().Changed("node") {
-		return recovery.Plan{}, usagef("name the failed controller with --node ID; `migrator quorum status %s` shows which one has failed", r.target.selector)
+		return recovery.Plan{}, usagef("name the failed controller with --node ID; %s shows which one has failed", r.target.selector.Command("status").Code())
 	}
 	fmt.Fprintln(r.cmd.ErrOrStderr(), "Querying the controllers and reading every node. Nothing is changed.")
 	s, err := r.target.reader.Survey(r.cmd.Context())
@@ -278,7 +278,7 @@ func (r *repair) requireApproval(p recovery.Plan) (recovery.Plan, error) {
 	}
 	for _, sentence := range p.Sentences {
 		if !slices.ContainsFunc(r.confirmed, func(typed string) bool { return recovery.Confirms(typed, sentence) }) {
-			return p, &answered{code: exitWaiting, text: fmt.Sprintf("not started. If this statement is true, add --confirm %q", sentence)}
+			return p, &answered{code: exitWaiting, text: "not started. If this statement is true, add " + cmdline.New("--confirm %v", sentence).String()}
 		}
 	}
 	return p, nil
@@ -328,7 +328,7 @@ func (r *repair) approvalCommand(p recovery.Plan) string {
 	for _, sentence := range p.Sentences {
 		flags = append(flags, "--confirm", sentence)
 	}
-	return fmt.Sprintf("migrator quorum %s %s %s", recovery.Command(r.verb), r.target.selector, shellquote.Join(flags))
+	return r.target.selector.Command(recovery.Command(r.verb), flags...).String()
 }
 
 func (r *repair) printProgress(line string) {

@@ -62,7 +62,7 @@ func TestQuorumStatus_Text(t *testing.T) {
 	} {
 		o := healthyObservation()
 		c.change(&o)
-		doc := healthDoc{diagnosis.Checker{Selector: "payments"}.Compare(quorum.Judge(o), nil)}
+		doc := healthDoc{diagnosis.Checker{Selector: []string{"payments"}}.Compare(quorum.Judge(o), nil)}
 		expectQuorumText(t, doc.text(), c.want...)
 		if !slices.Equal(doc.Witnesses, o.Witnesses) {
 			t.Errorf("witnesses %v, want %v", doc.Witnesses, o.Witnesses)
@@ -81,7 +81,7 @@ func (forkedBrokers) Forks(context.Context, quorum.Health) (quorumread.Forks, er
 }
 
 func TestQuorumStatus_TextOfForks(t *testing.T) {
-	result, err := diagnosis.Checker{Source: forkedBrokers{}, Selector: "payments"}.Diagnose(t.Context())
+	result, err := diagnosis.Checker{Source: forkedBrokers{}, Selector: []string{"payments"}}.Diagnose(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

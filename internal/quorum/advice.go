@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/kraftlog"
 )
@@ -21,14 +22,14 @@ const SupersededReason = "a broker is the controller again, and the KRaft contro
 // adviser writes the advice for one cluster.
 type adviser struct {
 	Health
-	clusterArg string
-	cluster    config.Migration
+	selector Selector
+	cluster  config.Migration
 }
 
-// ToDo returns the operator's next steps, in order. clusterArg identifies the cluster in suggested
+// ToDo returns the operator's next steps, in order. selector identifies the cluster in suggested
 // commands, and is empty if only addresses are known. m provides the nodes' commands, if any.
-func (h Health) ToDo(clusterArg string, m config.Migration) []string {
-	a := adviser{h, clusterArg, m}
+func (h Health) ToDo(selector Selector, m config.Migration) []string {
+	a := adviser{h, selector, m}
 	if h.Superseded {
 		return []string{"Do not start or recover these controllers: " + SupersededReason + ".", "Complete the rollback with `migrator revert --to initial`."}
 	}
@@ -68,10 +69,10 @@ func (a adviser) advise() []string {
 
 func (a adviser) command(verb string, flags ...string) string {
 	if verb == "status" && a.ByService { // with --config, it would need access to the nodes
-		a.clusterArg = a.cluster.Name
+		a.selector = Selector{a.cluster.Name}
 	}
-	text := "`" + strings.Join(append([]string{"migrator quorum", verb, cmp.Or(a.clusterArg, "NAME")}, flags...), " ") + "`"
-	if a.clusterArg == "" {
+	text := a.selector.Command(verb, flags...).Code()
+	if len(a.selector) == 0 {
 		text += " (it needs a migrations.yaml: `migrator quorum --help` shows a short one)"
 	}
 	return text
@@ -189,7 +190,7 @@ func (a adviser) adviseControllers(controllers []Controller) []string {
 		case c.Assessment.MayStart() && c.Cause == nil && a.Verdict != Lost:
 			text := "Start controller " + c.Name()
 			if n, ok := a.cluster.Node(c.ID); ok && len(n.Commands.Start) > 0 {
-				text += fmt.Sprintf(" (`%s` on %s)", strings.Join(n.Commands.Start, " "), n.Host)
+				text += fmt.Sprintf(" (%s on %s)", cmdline.Of(n.Commands.Start).Code(), n.Host)
 			}
 			todo = append(todo, text+": its metadata log and configuration were checked.")
 		}

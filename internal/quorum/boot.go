@@ -2,15 +2,15 @@ package quorum
 
 import (
 	"fmt"
-	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 )
 
 // BootAdvice explains how to power on the host of a lost controller without starting the
 // controller. A node without a known service manager gets general advice.
 func BootAdvice(n config.Node) string {
-	command := func(argv []string) string { return "`" + strings.Join(argv, " ") + "`" }
+	command := func(argv []string) string { return cmdline.Of(argv).Code() }
 	disable, enable := n.Commands.Disable, n.Commands.Enable
 	text := "boot it with the controller port blocked in both directions, stop the controller"
 	if unit, ok := n.Unit(); ok {

@@ -45,7 +45,7 @@ func TestJudge_HealthyNeedsUsableAddresses(t *testing.T) {
 	o := working()
 	o.Controllers[1].Advertised, o.Controllers[1].AddressProblem = "localhost:9093", HostProblem("localhost", true)
 	h := Judge(o)
-	if todo := strings.Join(h.ToDo("x", config.Migration{}), "\n"); h.Verdict != Degraded || !strings.Contains(h.Headline, "localhost:9093, which is a loopback") || !strings.Contains(todo, "advertised.listeners of controller 2") {
+	if todo := strings.Join(h.ToDo([]string{"x"}, config.Migration{}), "\n"); h.Verdict != Degraded || !strings.Contains(h.Headline, "localhost:9093, which is a loopback") || !strings.Contains(todo, "advertised.listeners of controller 2") {
 		t.Errorf("%s: %s\n%s", h.Verdict, h.Headline, todo)
 	}
 }
@@ -53,7 +53,7 @@ func TestJudge_HealthyNeedsUsableAddresses(t *testing.T) {
 func TestToDo_SuspectsTheLeadersAddressWhenBrokersAreFenced(t *testing.T) {
 	o := working()
 	o.Brokers, o.Controllers[0].Address, o.Controllers[0].Advertised = []Broker{{7, Fenced}}, "c1:9093", "inner:9093"
-	if todo := strings.Join(Judge(o).ToDo("x", config.Migration{}), "\n"); !strings.Contains(todo, "advertises inner:9093 instead of c1:9093") {
+	if todo := strings.Join(Judge(o).ToDo([]string{"x"}, config.Migration{}), "\n"); !strings.Contains(todo, "advertises inner:9093 instead of c1:9093") {
 		t.Error(todo)
 	}
 }
@@ -62,7 +62,7 @@ func TestToDo_PointsToReplaceForOneFailedController(t *testing.T) {
 	o := working()
 	o.Controllers[2].Reach, o.Controllers[2].Assessment = Refused, &Assessment{Problem: NoMetadataLog}
 	for _, quorumOnly := range []bool{false, true} {
-		todo := strings.Join(Judge(o).ToDo("x", config.Migration{Nodes: make([]config.Node, 1), QuorumOnly: quorumOnly}), "\n")
+		todo := strings.Join(Judge(o).ToDo([]string{"x"}, config.Migration{Nodes: make([]config.Node, 1), QuorumOnly: quorumOnly}), "\n")
 		if !strings.Contains(todo, "`migrator quorum replace x --node 3`") || strings.Contains(todo, "Stop `migrator serve`") == quorumOnly {
 			t.Errorf("without ZooKeeper: %t\n%s", quorumOnly, todo)
 		}

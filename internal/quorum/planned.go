@@ -1,6 +1,10 @@
 package quorum
 
-import "slices"
+import (
+	"slices"
+
+	"migrator/internal/base/cmdline"
+)
 
 // WithPlannedStops marks the missing controllers that a migration has stopped or not yet set up.
 func (h Health) WithPlannedStops(ids []int32) Health {
@@ -28,7 +32,7 @@ func (h Health) stoppedAsPlanned() bool {
 // manual start could undo a revert.
 func (a adviser) adviseAroundPlannedStops() []string {
 	planned := a.voters(isPlanned)
-	todo := []string{"The migration's plans stop and start " + formatControllers(planned) + ". Intervene only when `migrator status " + a.cluster.Name + "` asks you to."}
+	todo := []string{"The migration's plans stop and start " + formatControllers(planned) + ". Intervene only when " + cmdline.For(a.cluster.Name, "migrator status").Code() + " asks you to."}
 	if a.stoppedAsPlanned() {
 		return todo
 	}

@@ -36,7 +36,7 @@ func TestToDo_LeavesPlannedStopsToTheMigration(t *testing.T) {
 		"a revert":                {3, []int32{1, 2, 3}, Unknown, 0},
 	} {
 		h := Judge(withStopped(c.stopped)).WithPlannedStops(c.planned)
-		todo := h.ToDo("payments", config.Migration{})
+		todo := h.ToDo([]string{"payments"}, config.Migration{})
 		if h.Verdict != c.verdict || strings.Count(strings.Join(todo, "\n"), "Start controller") != c.starts || c.starts == 0 && len(todo) != 1 {
 			t.Errorf("%s: %s, %q", name, h.Verdict, todo)
 		}

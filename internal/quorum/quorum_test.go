@@ -104,7 +104,7 @@ func TestJudge_Verdicts(t *testing.T) {
 		if h.Verdict != c.want || h.Recovery != c.recovery {
 			t.Errorf("%s: %s %q, want %s %q", name, h.Verdict, h.Recovery, c.want, c.recovery)
 		}
-		if todo := strings.Join(h.ToDo("x", config.Migration{}), " "); strings.Contains(todo, "`migrator quorum recover x`") != (c.recovery != "") {
+		if todo := strings.Join(h.ToDo([]string{"x"}, config.Migration{}), " "); strings.Contains(todo, "`migrator quorum recover x`") != (c.recovery != "") {
 			t.Errorf("%s: unexpected advice: %s", name, todo)
 		}
 	}

@@ -233,7 +233,7 @@ func TestQuorumReturn_BrokersOfTheLostSiteLoseNothing(t *testing.T) {
 			s.allServeTheSame()
 			// A failed check for forks shows only as advice beyond that for the verdict.
 			final := s.status(0, quorum.Healthy)
-			s.expect(len(final.ForkedBrokers) == 0 && len(final.Advice) == len(final.ToDo("payments", config.Migration{})), "a complete check that finds no fork")
+			s.expect(len(final.ForkedBrokers) == 0 && len(final.Advice) == len(final.ToDo([]string{"payments"}, config.Migration{})), "a complete check that finds no fork")
 		})
 	}
 }

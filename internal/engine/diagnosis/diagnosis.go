@@ -39,7 +39,7 @@ type Source interface {
 type Checker struct {
 	Cluster  config.Migration
 	Source   Source
-	Selector string // arguments that select the quorum in a suggested command; may be empty
+	Selector quorum.Selector
 	Dir      string // of the recovery journal; may be empty
 }
 
@@ -114,7 +114,7 @@ func (c Checker) ApplyJournal(result *Result) {
 	case err != nil:
 		result.ToDo = append(result.ToDo, "Could not check for an unfinished recovery: "+err.Error())
 	case run.Open():
-		result.Unfinished, result.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stopped at %s. Do not start any node unless the step asks for it. To resume, run `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), recovery.Command(run.Plan.Verb), c.Selector)}
+		result.Unfinished, result.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stopped at %s. Do not start any node unless the step asks for it. To resume, run %s.", run.By, run.Line(len(run.Details)), c.Selector.Command(recovery.Command(run.Plan.Verb)).Code())}
 		if run.Failure != "" {
 			result.ToDo = append([]string{"Fix the cause that stopped the plan: " + run.Failure}, result.ToDo...)
 			if recovery.Abortable(run.Plan, len(run.Details)) {
@@ -126,5 +126,5 @@ func (c Checker) ApplyJournal(result *Result) {
 
 // AbortHint explains how to undo an unfinished recovery.
 func (c Checker) AbortHint() string {
-	return fmt.Sprintf("To restore the backups and plan again, run `migrator quorum recover %s --abort`.", c.Selector)
+	return fmt.Sprintf("To restore the backups and plan again, run %s.", c.Selector.Command("recover", "--abort").Code())
 }

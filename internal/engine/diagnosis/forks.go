@@ -22,7 +22,7 @@ func (c Checker) addForks(ctx context.Context, result *Result) {
 }
 
 func (c Checker) reportForks(result *Result, forks quorumread.Forks) {
-	command := "`migrator quorum rejoin " + c.Selector + "`"
+	command := c.Selector.Command("rejoin").Code()
 	var todo []string
 	var running []int32
 	for _, f := range forks.Found {

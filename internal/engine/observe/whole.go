@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
@@ -59,7 +60,7 @@ func (o *Observer) wholeMetadata(ctx context.Context, s *facts.Snapshot, r *roun
 	case !ok:
 		unknown("%d topics are missing from the response for an unknown reason: %s", len(missing), second.Cause())
 	case len(a.hidden) > 0:
-		unknown("%s missing from the response, because migrator is not authorized to describe every topic: %s. Run `migrator preflight`, whose finding MIG337 has a command that keeps the access of other clients", humanize.Count(len(a.hidden), "topic is", "topics are"), humanize.List(a.hidden, 5))
+		unknown("%s missing from the response, because migrator is not authorized to describe every topic: %s. Run %s, whose finding MIG337 has a command that keeps the access of other clients", humanize.Count(len(a.hidden), "topic is", "topics are"), humanize.List(a.hidden, 5), cmdline.For(o.m.Name, "migrator preflight").Code())
 	case len(old) > 0:
 		unknown("%s in %s but unknown to the brokers for more than %s: %s. The brokers' metadata is outdated, or the topic is corrupt", humanize.Count(len(old), "topic is", "topics are"), where, absentLimit, humanize.List(old, 5))
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
@@ -243,7 +244,7 @@ func (c *commander) startDrill(r request) error {
 
 func (c *commander) howToResume() string {
 	if s := c.rec.state.Scheduled; s != nil {
-		return fmt.Sprintf("`migrator resume %s` also lets the scheduled plan %s start; to prevent that, run `migrator migration withdraw %[1]s` first", c.cfg.Name, s.Plan)
+		return fmt.Sprintf("%s also lets the scheduled plan %s start; to prevent that, run %s first", cmdline.For(c.cfg.Name, "migrator resume").Code(), s.Plan, cmdline.For(c.cfg.Name, "migrator migration withdraw").Code())
 	}
-	return fmt.Sprintf("run `migrator resume %s` first", c.cfg.Name)
+	return fmt.Sprintf("run %s first", cmdline.For(c.cfg.Name, "migrator resume").Code())
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/digests"
@@ -31,15 +32,15 @@ func (c *commander) startRevert(r request) (err error, again bool) {
 	built, choice, err := c.eval.buildRevert(r.To)
 	switch _, electing := c.run.longElection(); {
 	case c.awaitsSafePoint(choice.Unknown):
-		return refuse("in-the-middle", 3, "the revert is offered at the next safe point, after the current step: review it then with `migrator revert %s --to %s`", c.cfg.Name, r.To), false
+		return refuse("in-the-middle", 3, "the revert is offered at the next safe point, after the current step: review it then with %s", cmdline.For(c.cfg.Name, "migrator revert --to %v", r.To).Code()), false
 	case electing:
-		return refuse("in-the-middle", 3, "a leader election is running: interrupt it with `migrator pause`, and repeat the command"), false
+		return refuse("in-the-middle", 3, "a leader election is running: interrupt it with %s, and repeat the command", cmdline.For(c.cfg.Name, "migrator pause").Code()), false
 	case len(c.run.busy) > 0 || len(c.rec.state.StoppedByUs()) > 0 && c.rec.state.Blocked == nil:
-		return refuse("in-the-middle", 3, "nodes of the current step are restarting (%s): run `migrator pause %s` to hold the plan, and repeat the command when they are back", c.run.decision.Why, c.cfg.Name), choice.Unknown
+		return refuse("in-the-middle", 3, "nodes of the current step are restarting (%s): run %s to hold the plan, and repeat the command when they are back", c.run.decision.Why, cmdline.For(c.cfg.Name, "migrator pause").Code()), choice.Unknown
 	case c.rec.state.Section() == plan.HandoverSection && c.rec.state.Blocked == nil:
 		return refuse("in-the-middle", 3, "the running revert is returning the controller role to a broker (%s): repeat the command after its step follow", c.run.decision.Why), false
 	case c.rec.state.Removing():
-		return refuse("in-the-middle", 3, "broker %d is being removed: repeat the command when that plan has ended, or after `migrator migration abandon`", c.rec.state.Member().Node), false
+		return refuse("in-the-middle", 3, "broker %d is being removed: repeat the command when that plan has ended, or after %s", c.rec.state.Member().Node, cmdline.For(c.cfg.Name, "migrator migration abandon").Code()), false
 	case err != nil:
 		return refuse("no-way-back", 3, "rejected: %v", err), choice.Unknown
 	default:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
@@ -177,7 +178,7 @@ func (c *commander) checkTwoApprovers(r request, p plan.Plan) error {
 	switch s := c.rec.state.Scheduled; {
 	case c.cfg.Approvals < 2:
 	case s != nil && s.Digest == p.Digest:
-		return refuse("scheduled", 3, "two approvers have already scheduled this plan: run `migrator migration withdraw %s` to choose another time", c.cfg.Name)
+		return refuse("scheduled", 3, "two approvers have already scheduled this plan: run %s to choose another time", cmdline.For(c.cfg.Name, "migrator migration withdraw").Code())
 	case !r.At.IsZero() && c.rec.firstApproval(p, r.Command) == nil:
 		return refuse("usage", 2, "this plan needs two approvals, and the second approver chooses the time: approve it without --at")
 	}

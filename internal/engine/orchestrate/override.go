@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
@@ -85,7 +86,7 @@ func (c *commander) checkApprovalWith(w *waiting, accepted *record.Accepted) (a 
 
 func (c *commander) withdrawOverride(r request) error {
 	if !slices.ContainsFunc(c.rec.state.Accepted, func(a gates.Acceptance) bool { return a.Gate == r.Accept }) {
-		return refuse("nothing-pending", 3, "the gate %q has no override: `migrator gate list %s` shows the overrides", r.Accept, c.cfg.Name)
+		return refuse("nothing-pending", 3, "the gate %q has no override: %s shows the overrides", r.Accept, cmdline.For(c.cfg.Name, "migrator gate list").Code())
 	}
 	c.run.revocable.Revoke("an override was withdrawn")
 	return c.note(r, record.KindOverrideEnded, record.Body{OverrideEnded: &record.OverrideEnded{Gate: r.Accept}})

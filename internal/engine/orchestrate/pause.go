@@ -3,6 +3,7 @@ package orchestrate
 import (
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/phases/record"
 )
 
@@ -40,7 +41,7 @@ func (c *commander) resume(r request) error {
 	case !s.Paused:
 		return nil
 	case r.Fleet && !s.FleetPause:
-		return refuse("paused", 3, "%s paused this cluster individually: run `migrator resume %s` to resume it", s.PausedBy, c.cfg.Name)
+		return refuse("paused", 3, "%s paused this cluster individually: run %s to resume it", s.PausedBy, cmdline.For(c.cfg.Name, "migrator resume").Code())
 	}
 	return c.note(r, record.KindResumed, record.Body{})
 }
@@ -53,7 +54,7 @@ func (c *commander) refuseFleetApproval(r request) error {
 	case s.Paused:
 		return refuse("paused", 3, "%s paused this cluster: resume it before you approve its plan", s.PausedBy)
 	case s.Blocked != nil:
-		return refuse("blocked", 3, "the migration is blocked: run `migrator status %s`", c.cfg.Name)
+		return refuse("blocked", 3, "the migration is blocked: run %s", cmdline.For(c.cfg.Name, "migrator status").Code())
 	case s.Scheduled != nil:
 		return refuse("scheduled", 3, "%s has already scheduled the plan %s", s.Scheduled.By, s.Scheduled.Plan)
 	}

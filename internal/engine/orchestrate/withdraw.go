@@ -1,6 +1,9 @@
 package orchestrate
 
-import "migrator/internal/phases/record"
+import (
+	"migrator/internal/base/cmdline"
+	"migrator/internal/phases/record"
+)
 
 // refuseForward keeps a command that goes forward from discarding a pending revert.
 func (c *commander) refuseForward(r request) error {
@@ -8,8 +11,8 @@ func (c *commander) refuseForward(r request) error {
 	if !forward || !c.rec.state.HeldForRevert() {
 		return nil
 	}
-	return refuse("revert-pending", 3, "%s requested a revert that needs a second approval; approve it with `migrator revert %s --to %s`, or cancel it with `migrator migration withdraw %[2]s`",
-		c.rec.state.Agreed.By, c.cfg.Name, c.rec.state.Agreed.Target())
+	return refuse("revert-pending", 3, "%s requested a revert that needs a second approval; approve it with %s, or cancel it with %s",
+		c.rec.state.Agreed.By, cmdline.For(c.cfg.Name, "migrator revert --to %v", c.rec.state.Agreed.Target()).Code(), cmdline.For(c.cfg.Name, "migrator migration withdraw").Code())
 }
 
 // withdraw cancels one decision. An approved plan comes first, because a pending revert or a
@@ -19,7 +22,7 @@ func (c *commander) withdraw(r request) error {
 	case r.Accept != "":
 		return c.withdrawOverride(r)
 	case r.Fleet && s.UnusedApproval().Plan == "": // a revert or a drill is a decision about this cluster
-		return refuse("nothing-pending", 3, "no approved plan is waiting: if it has started, run `migrator pause %s`", c.cfg.Name)
+		return refuse("nothing-pending", 3, "no approved plan is waiting: if it has started, run %s", cmdline.For(c.cfg.Name, "migrator pause").Code())
 	case s.Scheduled != nil:
 		return c.note(r, record.KindUnscheduled, record.Body{Fleet: r.Fleet, Unscheduled: &record.Unscheduled{Plan: s.Scheduled.Plan, Digest: s.Scheduled.Digest}})
 	case s.Uncommitted():

@@ -63,7 +63,7 @@ func stoppedScene(t *testing.T, voters int32) (s *fixture, ids []int32) {
 }
 
 func (s *fixture) advice() string {
-	return strings.Join(quorum.Judge(s.WithoutUnreplayable().Assessed()).ToDo("x", config.Migration{}), "\n")
+	return strings.Join(quorum.Judge(s.WithoutUnreplayable().Assessed()).ToDo([]string{"x"}, config.Migration{}), "\n")
 }
 
 func TestAdvice_StatesEachBlockerOnce(t *testing.T) {

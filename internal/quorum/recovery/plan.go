@@ -4,15 +4,14 @@
 package recovery
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
-	"strings"
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/phases/planner"
+	"migrator/internal/quorum"
 )
 
 // Kind is the type of a step. Every step is idempotent.
@@ -180,12 +179,12 @@ type Options struct {
 	// Node is the voter to replace, and With the ID of its replacement.
 	Node, With int32
 	// Which identifies the cluster in suggested commands.
-	Which string
+	Which quorum.Selector
 	// Bootstrap has the controller addresses that running brokers were started with, where known.
 	Bootstrap map[int32][]string
 }
 
 // command formats a `migrator quorum` command for a message.
 func (o Options) command(verb string, flags ...string) string {
-	return "`" + strings.Join(append([]string{"migrator quorum", verb, cmp.Or(o.Which, "NAME")}, flags...), " ") + "`"
+	return o.Which.Command(verb, flags...).Code()
 }

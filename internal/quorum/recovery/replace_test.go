@@ -24,7 +24,7 @@ func degraded(t *testing.T, voters, alive int32, dynamic bool) *fixture {
 		}
 	}
 	s.electLeader(1, ids...)
-	s.opts = Options{Node: voters, With: voters, Which: "payments", Bootstrap: map[int32][]string{broker: configgen.BootstrapAddresses(s.node(broker).File.Value)}}
+	s.opts = Options{Node: voters, With: voters, Which: []string{"payments"}, Bootstrap: map[int32][]string{broker: configgen.BootstrapAddresses(s.node(broker).File.Value)}}
 	return s
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/engine/status"
 	kafka "migrator/internal/kafka/cluster"
 	"migrator/internal/phases/planner"
@@ -36,7 +37,7 @@ func (c *cluster) startCommand(id int32) []string {
 func (d *Demo) Start(name string, id int32) error {
 	c := d.cluster(name)
 	if !c.sim.Crashed(id) {
-		return fmt.Errorf("%s has no crashed node %d: `migrator status %[1]s` shows what to do", name, id)
+		return fmt.Errorf("%s has no crashed node %d: %s shows what to do", name, id, cmdline.For(name, "migrator status").Code())
 	}
 	c.sim.Repair(id)
 	return nil

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"migrator/internal/base/panics"
-	"migrator/internal/base/shellquote"
 	"migrator/internal/config"
 	"migrator/internal/engine/diagnosis"
 	"migrator/internal/engine/orchestrate"
@@ -123,7 +122,7 @@ func (s *Service) newChecker(m config.Migration) diagnosis.Checker {
 	if _, err := os.Stat(dir); err == nil {
 		selector = append(selector, "--data", s.dataDir)
 	}
-	return diagnosis.Checker{Cluster: m, Source: quorumSource{quorumread.New(m), s, m.Name}, Selector: shellquote.Join(selector), Dir: dir}
+	return diagnosis.Checker{Cluster: m, Source: quorumSource{quorumread.New(m), s, m.Name}, Selector: selector, Dir: dir}
 }
 
 // quorumSource adds what only the service knows: the phase, and the controllers that it has stopped.

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/base/shellquote"
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/datadir/mirror"
@@ -194,7 +194,7 @@ func (s *standby) locksAreFree(ctx context.Context) error {
 		return l.held
 	}
 	stuck := &stuckError{stale: l.stale, remedy: "if the other service is permanently gone, run: " +
-		shellquote.Join([]string{"migrator", "service", "take-over", "--data", s.pair.Data, "--mirror", s.pair.Mirror, "--config", s.file.Path})}
+		cmdline.Join([]string{"migrator", "service", "take-over", "--data", s.pair.Data, "--mirror", s.pair.Mirror, "--config", s.file.Path})}
 	switch i := slices.IndexFunc(l.silent, func(name string) bool { return book{s.candidate.Store, name}.actsWithoutLock() }); {
 	case i >= 0:
 		stuck.cause = l.silent[i] + " no longer has a lock in ZooKeeper"
