@@ -33,7 +33,7 @@ rehearse: jars build ## migrate a real cluster on this host, from ZooKeeper to f
 	@$(OUT)/migrator rehearse $(ARGS)
 
 lint: ## gofmt, go vet, staticcheck and errcheck
-	@test -z "$$(gofmt -l cmd internal test web)" || { echo "gofmt is needed on:"; gofmt -l cmd internal test web; exit 1; }
+	@test -z "$$(gofmt -l cmd docs internal test web)" || { echo "gofmt is needed on:"; gofmt -l cmd docs internal test web; exit 1; }
 	$(GO) vet ./...
 	GO="$(GO)" sh test/lint.sh
 

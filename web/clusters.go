@@ -88,7 +88,7 @@ func NewClusterListPage(all []status.Status, filter ClusterFilter, now time.Time
 	if len(list) < 2 {
 		out.Urgent = nil // they are already at the top of the list
 	}
-	if slices.ContainsFunc(all, func(s status.Status) bool { return s.Windows != nil || s.Hold != nil && s.Hold.Until != nil }) {
+	if slices.ContainsFunc(all, func(s status.Status) bool { return s.Windows != nil || s.Starts() != "" }) {
 		out.Calendar = waves.Calendar(all, now)
 	}
 	return out

@@ -14,6 +14,7 @@ import (
 type ConfirmPage struct {
 	Still
 	Soak       string
+	Incidents  []string
 	Drills     []Drill
 	Verdict    string    // of the drills
 	Plan       *PlanView // finalize page: the plan to approve; nil if none is waiting for approval
@@ -41,6 +42,9 @@ func NewFinalizePage(s status.Status, notice *Notice, now time.Time) ConfirmPage
 		out.Now = "This plan is running."
 	default:
 		out.Now = "This plan is not ready for approval yet."
+	}
+	if s.RunStatus != status.Finished {
+		out.Incidents = s.RecentIncidents(now)
 	}
 	if out.Plan != nil {
 		out.Digest, out.FirstOfTwo = out.Plan.Digest, s.Approvals != nil && !s.Approvals.Pending()

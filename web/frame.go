@@ -22,6 +22,7 @@ type Frame struct {
 	Tone  string // the same, unless a warning outranks it
 	Word  string // the displayed state
 	News  string // the headline
+	Armed string
 
 	Again          string // the URL for refreshing the page; empty disables refreshing
 	Fragment       string // an optional URL that is cheaper to refresh
@@ -102,7 +103,7 @@ type pageSpec struct {
 func NewFrame(s status.Status, path string, notice *Notice) Frame {
 	query := "?name=" + url.QueryEscape(s.Name)
 	f := Frame{Title: s.Name, Name: s.Name, Notice: notice, About: counted(countBrokers(s), "broker"), Again: path + query, RefreshSeconds: 3, LocalTime: path == "/journal",
-		State: stateClass(s), Tone: tone(s), Word: stateWord(s), News: s.Story.Headline}
+		State: stateClass(s), Tone: tone(s), Word: stateWord(s), Armed: s.Armed, News: s.Story.Headline}
 	if version := kafkaVersion(s); version != "" {
 		f.About = "Kafka " + version + " · " + f.About
 	}

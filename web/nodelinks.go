@@ -19,21 +19,18 @@ type NodeLink struct {
 const maxNodeLinks = 3
 
 // remedyLink is the dashboard's counterpart of the command that a problem offers, if it has one.
-func remedyLink(s status.Status, p status.Problem) *NodeLink {
-	if p.Command == nil {
-		return nil
-	}
-	link := &NodeLink{Name: p.Command.Label}
-	if page, ok := map[string]string{"quorum": "/quorum", "gates": "/checks", "accept": "/checks", "compare": "/proof", "journal": "/journal", "preflight": "/preflight", "revert": "/back"}[p.Command.Verb]; ok {
+func remedyLink(s status.Status, command status.Act) *NodeLink {
+	link := &NodeLink{Name: command.Label}
+	if page, ok := map[string]string{"quorum": "/quorum", "gates": "/checks", "accept": "/checks", "compare": "/proof", "journal": "/journal", "preflight": "/preflight", "revert": "/back"}[command.Verb]; ok {
 		link.URL = page + "?name=" + url.QueryEscape(s.Name)
 		return link
 	}
-	if kind, ok := strings.CutPrefix(p.Command.Verb, "node-"); ok {
-		link.URL = nodePlanURL(s.Name, kind, p.Command.Node)
+	if kind, ok := strings.CutPrefix(command.Verb, "node-"); ok {
+		link.URL = nodePlanURL(s.Name, kind, command.Node)
 		return link
 	}
 	for _, n := range s.Nodes {
-		if p.Command.Verb == "file" && n.ID == p.Nodes[0] {
+		if command.Verb == "file" && fmt.Sprint(n.ID) == command.Node {
 			link.URL = n.Restore
 			return link
 		}

@@ -12,6 +12,7 @@ type Still struct {
 	AsOf     string // when the data was polled
 	Stale    bool
 	Problems []status.Problem
+	Remedies []status.Remedy
 	Barred   string // why the user cannot submit forms; empty if permitted
 }
 
@@ -19,7 +20,7 @@ type Still struct {
 func (s *Still) Bar(why string) { s.Barred = why }
 
 func newSubpage(s status.Status, path string, notice *Notice, now time.Time) Still {
-	out := Still{Frame: NewFrame(s, path, notice), AsOf: "not polled yet", Stale: stale(s, now), Problems: s.Problems}
+	out := Still{Frame: NewFrame(s, path, notice), AsOf: "not polled yet", Stale: stale(s, now), Problems: s.Problems, Remedies: s.Remedies}
 	if s.ObservedAt != nil {
 		out.AsOf = "as of " + s.ObservedAt.UTC().Format("15:04:05")
 	}

@@ -46,7 +46,7 @@ type Migration struct {
 	Checklist, Required *Checklist
 	Activity            []Line // newest first
 	Remedy              *NodeLink
-	Diff                []string
+	Banner              Banner
 	Suspects            []NodeLink
 	Clients             string
 	SoakLine            string
@@ -121,7 +121,7 @@ func NewView(shown *status.Status, recent Recent, notice *Notice, now time.Time)
 func migration(s status.Status, now time.Time) *Migration {
 	m := &Migration{Status: s, Ribbon: ribbon(s), Seen: age(s.ObservedAt, now), Lasts: stateAge(s, now), Stale: stale(s, now),
 		NodeMap: nodeMap(s), Clients: clients(s.Canary), Commands: commands(s),
-		Calm: calm(s), RevertCard: revertCard(s), Checklist: stepChecklist(s, now), Required: finalizeChecklist(s)}
+		Calm: calm(s), Banner: newBanner(s), RevertCard: revertCard(s), Checklist: stepChecklist(s, now), Required: finalizeChecklist(s)}
 	if s.Soak != nil { // the banner explains a pause
 		m.SoakLine = soakProgress(*s.Soak)
 	}
@@ -129,10 +129,13 @@ func migration(s status.Status, now time.Time) *Migration {
 		m.Work = catalog.Title(s.Plan.Name)
 	}
 	if lead, ok := s.Lead(); ok && !lead.Recovering {
-		m.Suspects, m.Remedy, m.Diff = nodeLinks(s, lead.Nodes), remedyLink(s, lead), lead.Diff
+		m.Suspects = nodeLinks(s, lead.Nodes)
+		if commands := s.Commands(); len(commands) > 0 && s.Actions()[0].Command != nil {
+			m.Remedy = remedyLink(s, commands[0])
+		}
 	}
 	m.GateLine = gateLine(s)
-	m.CommandLines = commandLines(s, m.Commands)
+	m.CommandLines = commandLines(s, m.Commands, m.Banner.Later)
 	return m
 }
 
@@ -173,28 +176,13 @@ func gateLine(s status.Status) string {
 	return cmp.Or(strings.Join(parts, ", "), "none evaluated yet")
 }
 
-func calm(s status.Status) string {
-	if s.Story.ToDo != "nothing" {
-		return ""
-	}
-	why := humanize.Sentence(s.Story.Why)
-	if why != "" && !strings.HasSuffix(strings.TrimSuffix(why, "”"), ".") {
-		why += "."
-	}
-	parts := []string{why}
-	if eta := left(s.ETASeconds); eta != "" && *s.ETASeconds >= 1 && s.Story.State == status.StoryWorking {
-		parts = append(parts, "About "+eta+" left in this plan.")
-	}
-	if slices.ContainsFunc(s.OtherProblems(), func(p status.Problem) bool { return s.OwnAction(p) != "" }) {
-		return strings.TrimSpace(strings.Join(append(parts, "The plan continues, and waits by itself if a gate fails. Meanwhile, attend to the following."), " "))
-	}
-	return strings.TrimSpace(strings.Join(append(parts, "No action needed."), " "))
-}
-
-func commandLines(s status.Status, c Commands) []status.Act {
+func commandLines(s status.Status, c Commands, later []status.Remedy) []status.Act {
 	var out []status.Act
 	if s.Story.Problem != "" || s.RequestedRevert() != "" {
-		out = s.Commands() // the remedy comes first
+		// The command of an action in the details stays with its text.
+		out = slices.DeleteFunc(s.Commands(), func(a status.Act) bool {
+			return slices.ContainsFunc(later, func(r status.Remedy) bool { return r.Command != nil && *r.Command == a })
+		})
 	}
 	add := func(offered bool, line string) {
 		if offered && !slices.ContainsFunc(out, func(a status.Act) bool { return a.CLI == line }) {

@@ -131,7 +131,15 @@ func chooseDigest(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 		return f.order, err
 	}
 	for _, p := range s.Problems {
-		fmt.Fprintln(cmd.ErrOrStderr(), sanitize.Lines("Problem: "+p.Headline+" "+status.Instruction(p.Action, p.Command)))
+		fmt.Fprintln(cmd.ErrOrStderr(), sanitize.Lines("Problem: "+p.Headline))
+	}
+	for _, r := range s.Remedies {
+		fmt.Fprintln(cmd.ErrOrStderr(), sanitize.Lines("Action: "+status.Instruction(r.Action, r.Command)))
+	}
+	if s.Plan.Final() {
+		for _, incident := range s.RecentIncidents(time.Now()) {
+			fmt.Fprintln(cmd.ErrOrStderr(), sanitize.Lines("Recent incident: "+incident))
+		}
 	}
 	f.order.Digest = s.Plan.Digest
 	switch {

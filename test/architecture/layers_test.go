@@ -112,7 +112,7 @@ func owners() []owner {
 		{"software.sslmate.com/src/go-pkcs12", []string{"internal/remote/connect", "internal/rehearse/lab"}, "key stores are read where connections are made"},
 		{"github.com/wneessen/go-mail", []string{"internal/server/notify"}, wire},
 		{"mvdan.cc/sh", []string{"test/pastetest"}, "only tests parse shell syntax"},
-		{"github.com/yuin/goldmark", []string{"test/docgen"}, "only tests read the manual"},
+		{"github.com/yuin/goldmark", []string{"test/docgen", "web/manual.go"}, "only the manual is Markdown"},
 		{"github.com/google/go-cmp", []string{"test/docgen"}, "it compares in tests, and the program needs no manual"},
 		{"golang.org/x/sync", []string{"internal"}, "goroutines in groups, no client"},
 		{"golang.org/x/term", []string{"cmd/migrator"}, "only commands talk to a terminal"},

@@ -212,3 +212,13 @@ func TestLogsThatCannotBeRead(t *testing.T) {
 		})
 	}
 }
+
+func TestLines_ASuspectIsFollowedWithoutAMark(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		log := []noderead.Event{{Kind: noderead.StartedZK, Text: "long ago"}}
+		s := logged(&log).Round(t.Context(), Want{Lines: []int32{1}, Resume: []int32{1}})
+		if got, ok := s.Lines[1].Get(); !ok || got.Started {
+			t.Errorf("known %t, started %t; want only the lines from now on", ok, got.Started)
+		}
+	})
+}

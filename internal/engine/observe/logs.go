@@ -108,6 +108,10 @@ func (o *Observer) pollLines(ctx context.Context, l *nodeLog, resume bool) (fact
 	switch {
 	case !l.marked && l.byCommand():
 		return missing(facts.Lines{}, errUnmarked.Error()), nil
+	case !l.marked && resume: // a leader keeps logging a lost ISR change, so its new lines suffice
+		if _, err := o.followFromEnd(ctx, l); err != nil {
+			return facts.Lines{}, err
+		}
 	case !l.marked:
 		return facts.Lines{}, errUnmarked
 	case resume && l.byCommand():
@@ -204,6 +208,11 @@ func (o *Observer) moveToEnd(ctx context.Context, l *nodeLog) (string, error) {
 		return "", err
 	}
 	defer l.unlock()
+	return o.followFromEnd(ctx, l)
+}
+
+// followFromEnd requires the log's lock.
+func (o *Observer) followFromEnd(ctx context.Context, l *nodeLog) (string, error) {
 	f, err := o.openLogs(l.node, nil)
 	if err != nil {
 		return "", err

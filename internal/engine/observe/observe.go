@@ -87,7 +87,8 @@ type Want struct {
 	Headless bool
 	// Yield: Kafka is working through ZooKeeper, so reads that grow with the cluster keep their last answer.
 	Yield bool
-	// Resume are those of Lines whose log command is started again if it was ended. The lines in between stay missing.
+	// Resume are those of Lines whose log command is started again if it was ended, and whose log
+	// files are followed even without a mark. The earlier lines stay missing.
 	Resume []int32
 }
 

@@ -28,8 +28,11 @@ type fork struct {
 }
 
 // worldAt migrates four brokers with hooks until the named plan is offered.
-func worldAt(t *testing.T, offered string) (w world) {
-	o := simcluster.Options{Seed: 1, Brokers: 4, Hooks: true, Topics: []simcluster.Topic{{Name: "orders", Partitions: 4, Replicas: 3, MinISR: 2}}}
+func worldAt(t *testing.T, offered string) world {
+	return worldOf(t, offered, simcluster.Options{Seed: 1, Brokers: 4, Hooks: true, Topics: []simcluster.Topic{{Name: "orders", Partitions: 4, Replicas: 3, MinISR: 2}}})
+}
+
+func worldOf(t *testing.T, offered string, o simcluster.Options) (w world) {
 	simulate(t, o, func(h *healing) {
 		h.reach(isOffered(offered))
 		h.end()
@@ -40,6 +43,16 @@ func worldAt(t *testing.T, offered string) (w world) {
 
 // fork runs a test from the moment at which the world's plan is offered.
 func (w world) fork(t *testing.T, test func(*fork)) {
+	w.forkUnaudited(t, func(f *fork) {
+		test(f)
+		if broken := f.c.Violations(); len(broken) > 0 {
+			f.t.Errorf("rules were broken: %v", broken)
+		}
+	})
+}
+
+// forkUnaudited is for tests whose own faults break the simulator's rules.
+func (w world) forkUnaudited(t *testing.T, test func(*fork)) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(w.at))
 		f := &fork{healing: healing{t: t, c: w.c.Orphan(), store: w.s.Copy()}, cfg: w.c.Migration()}
@@ -47,9 +60,6 @@ func (w world) fork(t *testing.T, test func(*fork)) {
 		defer func() { f.end() }()
 		f.expect("the offer", isOffered(w.name))
 		test(f)
-		if broken := f.c.Violations(); len(broken) > 0 {
-			t.Errorf("rules were broken: %v", broken)
-		}
 	})
 }
 

@@ -49,11 +49,11 @@ func newIncidentLog(rec *recorder) incidentLog {
 func (l incidentLog) observe(monitor status.Monitor, now time.Time) {
 	for _, id := range status.ConditionIDs() {
 		e := l.episodes[id]
-		p, clearing, raised := monitor.Raised(id)
+		c, raised := monitor.Raised(id)
 		switch {
 		case raised:
-			l.raise(e, p, now)
-			e.Until = clearing
+			l.raise(e, c.Problem, now)
+			e.Until, e.Waived = c.Clearing, c.Waived
 		case e.ID == "":
 		case e.Unobserved && !monitor.Knows(id):
 			e.Until = time.Time{}

@@ -1,15 +1,19 @@
 package orchestrate_test
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
+	"migrator/web"
 )
 
 func packOf(t *testing.T, c *simcluster.Cluster, s *simcluster.Store) evidence.Pack {
@@ -103,5 +107,57 @@ func TestIncidents_FlappingIsCountedInFewEntries(t *testing.T) {
 		if len(got) != 4 || counted != flaps {
 			t.Errorf("%d incidents count %d of %d outages", len(got), counted, flaps)
 		}
+	})
+}
+
+func TestIncidents_RecordOnlyWhatWasObserved(t *testing.T) {
+	headlinesOf := func(f *fork) (all []string) {
+		incidents := packOf(f.t, f.c, f.store).Incidents
+		if len(incidents) != 1 {
+			f.t.Fatalf("one failure became %+v", incidents)
+		}
+		for _, c := range incidents[0].Conditions {
+			all = append(all, c.Headline)
+		}
+		return all
+	}
+	worldAt(t, "hybrid").forkEach(t, map[string]func(*fork){
+		"failed retries": func(f *fork) {
+			f.c.DieAfterStart(1, 99, time.Second, "No space left on device")
+			f.approve("ann", time.Time{})
+			for range 3 {
+				f.expect("the block", hasRunStatus(status.Blocked))
+				time.Sleep(30 * time.Second)
+				f.c.LoadSlowly(1, time.Minute)
+				f.c.DieAfterStart(1, 99, 20*time.Second, "No space left on device")
+				f.give(orchestrate.Retry)
+				time.Sleep(15 * time.Second)
+				if s := f.m.Status(); len(s.Incidents) > 0 || strings.Contains(fmt.Sprint(s.Actions()), "Start broker") {
+					f.t.Fatalf("during the retry: %+v, %s", s.Incidents, banner(s))
+				}
+			}
+			if got := headlinesOf(f); len(got) != 2 {
+				f.t.Errorf("want the block and the broker, got %q", got)
+			}
+		},
+		"a lost broker": func(f *fork) {
+			f.lose(4)
+			if s := f.expect("the end", func(s status.Status) bool { return len(s.Incidents) > 0 }); !s.Incidents[0].Waived {
+				f.t.Errorf("it counts as resolved: %+v", s.Incidents)
+			}
+		},
+		"a retry of an alarm": func(f *fork) {
+			f.c.Edit(3)
+			f.expect("the block", hasRunStatus(status.Blocked))
+			f.give(orchestrate.Retry)
+			time.Sleep(30 * time.Second)
+			f.c.Heal()
+			time.Sleep(time.Minute)
+			f.restart()
+			headlinesOf(f)
+			if page := rendered(f.t, "leave-page", web.NewFinalizePage(f.m.Status(), nil, time.Now())); !strings.Contains(page, "ago: The properties file of broker 3") {
+				f.t.Error("the Finalize page omits the incident")
+			}
+		},
 	})
 }

@@ -59,6 +59,8 @@ func momentFaults() map[string]func(c *simcluster.Cluster, next int32) {
 		"no broker catches up": everyBroker(func(c *simcluster.Cluster, id int32) { c.Lag(id, true) }),
 		"host unreachable":     func(c *simcluster.Cluster, id int32) { c.Hide(simcluster.Unreachable, id, false, long) },
 		"file edited":          func(c *simcluster.Cluster, id int32) { c.EditLine(id, "num.io.threads=16") },
+		"file endangered":      func(c *simcluster.Cluster, id int32) { c.Edit(id) },
+		"two brokers crash":    func(c *simcluster.Cluster, _ int32) { c.Crash(2, true); c.Crash(3, true) },
 		"controller crashes":   func(c *simcluster.Cluster, _ int32) { c.Crash(3003, true) },
 		"quorum lost":          func(c *simcluster.Cluster, _ int32) { c.Crash(3002, true); c.Crash(3003, true) },
 		"failover":             func(c *simcluster.Cluster, _ int32) { c.Failover() },
@@ -102,11 +104,11 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 		{"load roll", "loses a config", 4 * time.Minute, `^\[Blocked, none\] Broker 1 has lost configs\. \| min.insync.replicas was "2"`},
 		{"load roll", "configs hidden", 90 * time.Second, `data that migrator cannot read\. \| broker 1's configs: not authorized.* \| Check`},
 		{"load roll", "dies at start", 90 * time.Second, `^\[Critical, critical\] Broker 1 exited after it was started`},
-		{"hybrid roll", "quorum lost", 4 * time.Minute, `^\[Critical, critical\] The controller quorum has no majority.*\| Do not restart brokers.*ends automatically.*revert: on-hold`},
-		{"hybrid roll", "ZooKeeper down", 4 * time.Minute, `^\[Critical, critical\] ZooKeeper is unreachable\. .*\| Restore the ZooKeeper ensemble.*ends automatically.*revert: on-hold`},
+		{"hybrid roll", "quorum lost", 4 * time.Minute, `^\[Critical, critical\] The controller quorum has no majority.*\| (\(1\) )?Run .*Do not restart running brokers.*continues automatically.*revert: on-hold`},
+		{"hybrid roll", "ZooKeeper down", 4 * time.Minute, `^\[Critical, critical\] ZooKeeper is unreachable\. .*\| (\(1\) )?Restore the ZooKeeper ensemble.*continues automatically.*revert: on-hold`},
 		{"hybrid offered", "no machine facts", 90 * time.Second, `^\[Action required, none\] The migration is waiting for data that migrator cannot read.*for the hosts of`},
 		{"hybrid offered", "all brokers crash", 8 * time.Second, `^\[Action required, none\] All brokers are unavailable.*every client request`},
-		{"hybrid roll", "all brokers crash", 8 * time.Second, `All brokers are unavailable.*\| Start brokers 2 and 3 .*After that, .*log of broker 1`},
+		{"hybrid roll", "all brokers crash", 8 * time.Second, `All brokers are unavailable.*\| \(1\) Start brokers 2 and 3 .*\(2\) .*log of broker 1`},
 		{"finalize roll", "no broker catches up", 8 * time.Second, `^\[Observing, none\].*below min ISR.*Finalize continues`},
 		{"dual-write soak-end", "no broker facts", 3 * time.Second, `Soak in progress.*revert: unknown`},
 		{"finalize offered", "leaders fail", 270 * time.Second, `has logged \d+ faults.*Find the exception`},
@@ -127,7 +129,7 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 		{"revert roll", "writes lost", 90 * time.Second, `Nothing is lost meanwhile`},
 		{"load roll", "quorum lost", 30 * time.Second, `brokers do not use the quorum yet`},
 		{"finalize roll", "none", 100 * time.Millisecond, `revert: unknown`},
-		{"hybrid roll", "none", 2 * time.Second, `nothing \| revert: after-step`},
+		{"hybrid roll", "none", 2 * time.Second, `nothing \|.* revert: after-step`},
 		{"revert roll", "dies at start", 90 * time.Second, `exited after it was started.*revert: in-progress`},
 		{"hybrid offered", "controller crashes", 8 * time.Second, `Controller 3003 is down\. .*quorum status simulated.*whether a start is safe`},
 		{"revert roll", "ISR freezes", 4 * time.Minute, `a Kafka bug keeps.*\| Override the gate isr-without-batch; waiting does not help`},
@@ -244,9 +246,9 @@ func banner(s status.Status) string {
 	label, _ := s.Label()
 	text := fmt.Sprintf("[%s, %s] %s | %s | %s", label, s.Severity, s.Story.Headline, s.Story.Why, s.Story.ToDo)
 	for _, c := range s.OtherProblems() {
-		text += " | also: " + c.Headline + " " + s.OwnAction(c)
+		text += " | also: " + c.Headline
 	}
-	return text + " | revert: " + string(s.Revert.Availability)
+	return text + " | " + s.Armed + " | revert: " + string(s.Revert.Availability)
 }
 
 var word = regexp.MustCompile(`\S*\pL\S*`)
@@ -262,7 +264,7 @@ func brokenBannerRules(s status.Status) []string {
 		}
 	}
 	story := s.Story
-	trouble := slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return p.Severity != status.SeverityNone && !p.Recovering }) || story.State == status.StoryStopped
+	trouble := slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return p.Severity != status.SeverityNone && !p.Recovering && !p.Transient }) || story.State == status.StoryStopped
 	rule(len(word.FindAllString(strings.TrimPrefix(story.Headline, "Reverting: "), -1)) > 12, "the headline has more than 12 words")
 	rule(story.ToDo == "", "there is no action")
 	rule(trouble && story.Why == "", "trouble has no cause")

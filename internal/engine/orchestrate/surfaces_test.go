@@ -70,15 +70,11 @@ func sweepMoment(t *testing.T, at stage, fault string) {
 	for _, wait := range []time.Duration{8 * time.Second, 82 * time.Second, 3 * time.Minute} {
 		look(wait)
 	}
-	c.Heal()
-	c.FailCopy(false)
-	c.TellNoSettings(false)
-	c.FailLeaders("")
-	c.ImpairSync(1, 0)
+	repairAll(c)
 	for second := 2; second <= 90; second += 2 {
 		if s := look(2 * time.Second); second%20 == 0 && r.obey(t, s) {
 			look(0)
-		} else if lead, _ := s.Lead(); second%20 == 0 && (lead.ID == status.NodeDown || slices.Contains(lead.Explains, status.NodeDown)) && len(lead.Nodes) > 0 {
+		} else if lead, _ := s.Lead(); second%20 == 0 && (lead.ID == status.NodeDown || slices.Contains(lead.Explains, status.NodeDown)) && len(lead.Nodes) > 0 && !lead.Transient {
 			c.Repair(lead.Nodes[0])
 		}
 	}
@@ -93,6 +89,14 @@ func sweepMoment(t *testing.T, at stage, fault string) {
 	if s := look(0); !lasting && (s.Severity != status.SeverityNone || s.Blocked != nil) {
 		t.Errorf("the repair and the offered commands did not help: %s", banner(s))
 	}
+}
+
+func repairAll(c *simcluster.Cluster) {
+	c.Heal()
+	c.FailCopy(false)
+	c.TellNoSettings(false)
+	c.FailLeaders("")
+	c.ImpairSync(1, 0)
 }
 
 // obey gives the command that a problem offers, if it changes anything.
@@ -130,7 +134,7 @@ func (r *run) uselessCommands(s status.Status) (out []string) {
 			useful = node >= 0 && s.Nodes[node].Role == cluster.Broker && !s.Nodes[node].Idle && !*s.Nodes[node].Running
 		case "file":
 			_, useful = r.m.PlannedFile(filepath.Base(s.Nodes[node].Restore))
-			useful = useful && len(s.Problems[0].Diff) > 0
+			useful = useful && slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return len(p.Diff) > 0 })
 		case "log":
 			useful = node >= 0
 		case "advance":
@@ -161,7 +165,7 @@ func contradictions(s status.Status) (out []string) {
 		rule(!headlines.Documented(p.Headline), "docs/troubleshooting.md lacks "+p.Headline)
 		advice = append(advice, p.Cause, p.Action)
 		for _, n := range s.Nodes {
-			rule(p.ID == status.NodeDown && !p.Recovering && slices.Contains(p.Nodes, n.ID) && n.Idle, "a node that migrator restarts is reported as failed")
+			rule(p.ID == status.NodeDown && p.Severity == status.SeverityNone && slices.Contains(p.Nodes, n.ID) && n.Idle, "a node that migrator restarts is reported as failed")
 		}
 		outage := p.ID == status.ZooKeeperUnavailable || p.ID == status.DualWriteStopped || p.ID == status.MetadataDiverged
 		outage = outage || slices.Contains(p.Gates, gates.DualWrite) && slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == gates.DualWrite && g.Verdict == "fail" })
@@ -202,8 +206,9 @@ func rendered(t *testing.T, template string, data any) string {
 func disagreements(t *testing.T, s status.Status) (out []string) {
 	plain := func(text string) string { return strings.ToLower(strings.ReplaceAll(text, "`", "")) }
 	shows := func(surface, text string, sentences ...string) {
+		text = plain(text)
 		for _, want := range sentences {
-			if !strings.Contains(plain(text), plain(want)) {
+			if !strings.Contains(text, plain(want)) {
 				out = append(out, fmt.Sprintf("%s lacks %q", surface, want))
 			}
 		}
@@ -213,37 +218,63 @@ func disagreements(t *testing.T, s status.Status) (out []string) {
 	}
 	now := time.Now()
 	label, _ := s.Label()
-	overview, terminal := page("page", web.NewView(&s, web.Recent{}, nil, now)), s.Story.Headline+fmt.Sprint(summary.Lines(s))
+	overviewHTML := rendered(t, "page", web.NewView(&s, web.Recent{}, nil, now))
+	overview, terminal := html.UnescapeString(markup.ReplaceAllString(overviewHTML, "")), s.Story.Headline+fmt.Sprint(summary.Lines(s))
 	shows("the overview", overview, label, s.Story.Headline, "Revert"+s.Revert.Label(), s.Revert.Note)
 	shows("the list of clusters", fmt.Sprint(web.NewClusterListPage([]status.Status{s}, web.ClusterFilter{}, now).Waves[0].Rows), label, s.Story.Headline)
 	shows("the terminal", terminal, "Revert "+s.Revert.Label(), s.Revert.Note)
+	shows("the overview", overview, s.Armed)
+	shows("the terminal", terminal, s.Armed)
+	if words := strings.Fields(closedBanner(overviewHTML)); len(words) > 60 {
+		out = append(out, fmt.Sprintf("the banner has %d words", len(words)))
+	}
 	if len(s.Problems) == 0 {
 		return out
 	}
 	p := s.Problems[0]
-	action := status.Advice(p.Action)
-	shows("the gates page", page("checks-page", web.NewChecksPage(s, nil, now)), label, p.Headline, p.Cause, action)
-	shows("the finalize page", page("leave-page", web.NewFinalizePage(s, nil, now)), label, p.Headline, p.Cause, action)
-	shows("the revert page", page("back-page", web.NewRevertPage(s, cluster.Initial, nil, "", nil, now)), label, p.Headline, p.Cause, action)
+	var actions []string
+	for _, r := range s.Remedies {
+		actions = append(actions, r.Action)
+	}
+	said := append([]string{label, s.Armed, p.Headline, p.Cause}, actions...)
+	shows("the gates page", page("checks-page", web.NewChecksPage(s, nil, now)), said...)
+	shows("the finalize page", page("leave-page", web.NewFinalizePage(s, nil, now)), said...)
+	shows("the revert page", page("back-page", web.NewRevertPage(s, cluster.Initial, nil, "", nil, now)), said...)
 	if s.Plan != nil {
-		shows("the plan page", page("plan-page", web.NewPlanPage(s, nil, now)), label, p.Headline, p.Cause, action)
+		shows("the plan page", page("plan-page", web.NewPlanPage(s, nil, now)), said...)
 	}
 	if p.Recovering {
 		return out
 	}
-	said := []string{p.Headline, action}
+	said = nil
+	for _, r := range s.Actions() {
+		said = append(said, r.Action)
+	}
 	if s.Story.Problem != "" {
-		shows("headline and next", s.Headline+s.Next, said...)
-		if said = append(append(said, p.Cause), p.Diff...); p.Command != nil {
-			said = append(said, p.Command.CLI)
+		shows("headline and next", s.Headline+s.Next, append(said, p.Headline)...)
+		said = append(said, p.Cause)
+		for _, c := range s.Commands() {
+			said = append(said, c.CLI)
 		}
+	}
+	for _, each := range s.Problems {
+		said = append(append(said, each.Headline), each.Diff...)
+		shows("the overview", overviewHTML, `href="/manual/`+each.Manual+`"`)
 	}
 	shows("the overview", overview, said...)
 	shows("the terminal", terminal, said...)
-	if slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return p.Severity == status.SeverityCritical && !p.Recovering }) || p.Severity == s.Severity {
-		shows("the notification", fmt.Sprint(notify.AlertText(s)), p.Headline, p.Cause, action)
+	if p.Severity == s.Severity {
+		shows("the notification", fmt.Sprint(notify.AlertText(s)), append(actions, p.Headline, p.Cause)...)
 	}
 	return out
+}
+
+// closedBanner returns the banner's text without its details and its controls.
+func closedBanner(overview string) string {
+	_, text, _ := strings.Cut(overview, `aria-label="Status">`)
+	text, _, _ = strings.Cut(text, `<div id="actions"`)
+	text, _, _ = strings.Cut(text, "</summary>")
+	return html.UnescapeString(markup.ReplaceAllString(text, ""))
 }
 
 // saveMoment writes the overview into MIGRATOR_MOMENTS, for a review by a reader.

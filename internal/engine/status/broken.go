@@ -26,7 +26,7 @@ const (
 )
 
 func (f Failure) problem() Problem {
-	c := Problem{ID: MigrationBroken, Severity: SeverityCritical, Cause: f.Detail, Nodes: sampleIDs(f.Stopped), Since: f.At, rank: halting}
+	c := Problem{ID: MigrationBroken, Manual: sections[MigrationBroken], Severity: SeverityCritical, Cause: f.Detail, Nodes: sampleIDs(f.Stopped), Since: f.At, rank: halting}
 	switch f.Kind {
 	case JournalUnwritable:
 		c.Headline, c.Action = "migrator cannot write its journal and has stopped this migration.", "Fix the cause, such as a full disk under the data directory, then restart the service."

@@ -108,6 +108,7 @@ func Build(in Input) Status {
 	s.Soak, s.Drill = soakOf(in), drillOf(in)
 	detected := detect(&in)
 	s.Problems = fold(&in, detected)
+	s.Remedies, s.Incidents = remediesOf(&in, s.Problems), recentIncidents(&in)
 	s.Severity, s.Conditions = conditionsOf(detected)
 	s.Revert, s.Epochs, s.Canary = upgradeRevert(in, revertOf(in)).judged(&in, detected), epochsOf(in), canaryOf(in)
 	s.ClientStall, s.PlannedStall = clientStallOf(in), stallIsPlanned(&in)
@@ -131,6 +132,8 @@ func Build(in Input) Status {
 	s.Approvals = approvalsOf(in)
 	s.describeApprovals(in)
 	s.describeSchedule(in)
+	s.stateRemedies()
+	s.Armed = armed(&in, s)
 	s.Reminders, s.Unapplied = slices.Concat(in.Unapplied, absentBrokers(&in), afterAReboot(in)), in.Unapplied
 	s.Detail = detailOf(in, s)
 	s.Headline, s.Next = s.Story.Headline, strings.Join(append([]string{Instruction(s.Story.ToDo, s.Story.Act)}, s.Reminders...), "; ")
@@ -294,9 +297,7 @@ func matters(in Input, v gates.Judged) bool {
 	if in.Decision.Verb != phases.Ask || in.Decision.Offer == nil {
 		return true
 	}
-	return slices.ContainsFunc(v.Sets, func(key string) bool {
-		return key == phases.WatchSet || key == phases.RevertSet || key == phases.IncidentSet || key == phases.EnterKey(in.Decision.Offer.Called())
-	})
+	return neededBefore(v, in.Decision.Offer.Called())
 }
 
 // GateOf is the published form of a verdict.

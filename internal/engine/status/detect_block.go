@@ -22,24 +22,24 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	p := recordedBlock(in)
 	// A broker that died also fails the gate inventory, which is no fault of migrations.yaml.
 	if i := slices.IndexFunc(found, func(c Problem) bool {
-		return c.causeID != "" && (b.TimedOut() || c.rank <= urgent && slices.Contains(c.Gates, b.Gate))
+		return c.causeID != "" && c.ID != FileEdited && (b.TimedOut() || c.rank <= urgent && slices.Contains(c.Gates, b.Gate))
 	}); i >= 0 {
 		p = found[i]
 		if p.Explains, p.Severity, p.causeID = []ConditionID{p.ID}, SeverityNone, ""; b.TimedOut() {
 			p.Cause = strings.TrimSuffix(p.Cause, ".") + "; the step timed out after " + formatDuration(in.StepTimeout)
 			if !b.Automatic() {
-				p.Action += " Then run `" + retryAct(in).CLI + "`."
+				p = p.finally("Then run `" + retryAct(in).CLI + "`.")
 			}
 		}
 	}
 	if b.Automatic() && !b.AwaitsLock() {
-		p.Action = humanize.Sentences(p.Action, "The block then ends automatically.")
+		p = p.finally("The block then ends automatically.")
 	}
 	if in.State.Finalizing() && revertOf(*in).Possible && !b.AwaitsLock() {
-		p.Action += " Finalize then continues and cannot be undone, so decide on a revert before that."
+		p = p.finally("Finalize then continues and cannot be undone, so decide on a revert before that.")
 	}
 	p.ID, p.Since, p.rank, p.Transient = StepBlocked, b.At, halting, false
-	// A block that is itself an alarm keeps the lead over every outage.
+	// A block that is itself an alarm explains that alarm.
 	rivals := found
 	if i := slices.IndexFunc(found, func(c Problem) bool { return c.ID == SafetyAlarm && !c.Recovering }); i >= 0 {
 		rivals = found[i : i+1]
@@ -49,9 +49,9 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	}
 	if p.rank = secondary; b.TimedOut() {
 		p = Problem{ID: StepBlocked, Since: b.At, rank: secondary, Headline: "The step has timed out.", Cause: "it made no progress for " + formatDuration(in.StepTimeout)}.
-			running("When the problem above is fixed, run %s.", retryAct(in))
+			running("Run %s.", retryAct(in))
 		if b.Automatic() {
-			p.Action, p.Command = "Fix the problem above. The block then ends automatically.", nil
+			p.Action, p.Command, p.Transient = "The block ends automatically after the outage.", nil, true
 		}
 	}
 	return []Problem{p}
@@ -87,8 +87,8 @@ func recordedBlock(in *Input) Problem {
 		return a.Kind == plan.Start && in.State.Run.Actions[a.ID].Restore && in.State.Run.Actions[a.ID].OK
 	}) {
 		p.Cause = humanize.Sentences(p.Cause, "migrator has since run the start command, as it does for every node that it has tried to stop.")
-		if silent := unreachable(in, in.Inventory.Nodes()); len(silent) > 0 {
-			p.Cause += " Now, " + uncapitalize(describeNodes(in, silent).Headline)
+		if down := unreachable(in, in.Inventory.Nodes()); len(down) > 0 {
+			p.Cause += " Now, " + uncapitalize(describeNodes(in, down).Headline)
 		}
 	}
 	if step.Kind == plan.DrillStep && b.Step != "" && !b.TimedOut() {
@@ -97,7 +97,7 @@ func recordedBlock(in *Input) Problem {
 	}
 	if b.Step != "" && len(step.Batch) > 0 {
 		p.Nodes, p.Gates = failedInBatch(in, step), step.Done
-		p.Command = logsAct(in, p.Nodes[0])
+		p.Command, p.revives = logsAct(in, p.Nodes[0]), exited(in, p.Nodes)
 	}
 	if gate := cmp.Or(b.Gate, b.Awaited.Gate); gate != "" && !b.Awaited.Unknown {
 		return p.aboutGate(in, gate)

@@ -90,7 +90,7 @@ type partitionFault struct{ state, brokers, effect, action string }
 
 var (
 	withoutLeader = partitionFault{"offline", "not served by", "clients can neither read nor write",
-		"Read %s now. If it shows a start or log recovery in progress, wait, because a restart would repeat that; if it shows errors, fix them. Only an in-sync replica can take over."}
+		"Read %s now, and fix any error. If it shows a start or log recovery in progress, wait: a restart would repeat that."}
 	belowMinISR = partitionFault{"below min ISR", "missing from the ISR:", "producers with acks=all cannot write to", awaitReplicas}
 )
 
@@ -146,16 +146,16 @@ func describePartitions(in *Input, subjects []subject, fault partitionFault) Pro
 	return c.restoringWrites(in)
 }
 
-const awaitReplicas = "Look for replica fetcher, disk or network errors now: %s. Do not restart any broker; writes resume when the replicas have caught up."
+const awaitReplicas = "Look for replica fetcher, disk or network errors now: %s. Do not restart any broker until the replicas have caught up and writes resume."
 
 // restoringWrites replaces the action if the reason why clients cannot write is known.
 func (p Problem) restoringWrites(in *Input) Problem {
 	if down := unreachable(in, in.Inventory.Brokers); len(down) > 0 {
 		nodes := describeNodes(in, down)
 		p.Cause += "; " + strings.TrimSuffix(uncapitalize(nodes.Headline), ".")
-		p.Action, p.Command = nodes.Action, nodes.Command
-		if len(in.Inventory.Brokers) > 1 {
-			p.Action += " Do not restart other brokers."
+		p.Transient = nodes.Transient
+		if p = p.remediedLike(nodes); len(in.Inventory.Brokers) > len(down) {
+			p.Action += " Do not restart running brokers."
 		}
 	} else if remedy, ok := p.withFrozenISRRemedy(in); ok {
 		p = remedy

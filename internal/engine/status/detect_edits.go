@@ -54,7 +54,7 @@ func (p Problem) aboutEdits(in *Input) Problem {
 	if len(ids) == 0 {
 		return p
 	}
-	p.Nodes, p.Headline = ids, "The properties file of "+nodeList(*in, ids)+" was modified outside migrator."
+	p.ofEdits, p.Nodes, p.Headline = true, ids, "The properties file of "+nodeList(*in, ids)+" was modified outside migrator."
 	p.Cause = "the content differs from what migrator recorded, in " + humanize.List(paths, namedAtOnce)
 	if in.Blobs != nil {
 		if recorded, err := in.Blobs.Get(in.State.Files[ids[0]]); err == nil {
@@ -69,14 +69,27 @@ func (p Problem) aboutEdits(in *Input) Problem {
 		}
 	}
 	if p.needsOperator = len(harmlessEdits(in)) > 0; p.needsOperator && !phases.MustFinish(in.State) {
-		return p.running("If the change is intended, accept it with %s. Otherwise, restore the file. No node is restarted until then.", nodePlanAct(in, "accept", "Review the edit", ""))
+		return p.running("If the change is intended, accept it with %s. Otherwise, restore the file. The migration waits until then.", nodePlanAct(in, "accept", "Review the edit", ""))
 	}
 	if keys := in.Edits[ids[0]].Endangering; len(keys) > 0 && !in.State.Finished {
 		p.Cause += "; " + humanize.List(keys, namedAtOnce) + " must not change during the migration"
 	}
-	action := "Disable the tool that changed it, and restore the content that %s prints. Do not restart the node until then."
+	return p.restoringFiles(in)
+}
+
+// restoringFiles asks for the recorded files of the problem's nodes.
+func (p Problem) restoringFiles(in *Input) Problem {
+	action := "Restore the file of " + nodeList(*in, p.Nodes) + " before the next start: %s prints it. Disable the tool that changed it."
 	if in.State.Finished {
 		action = "Check that the change is intended before the node restarts. %s prints the recorded content."
 	}
-	return p.running(action, act("file", "Download the recorded file", cmdline.For(in.Name, "migrator node file --node %v", ids[0])))
+	file := act("file", "Download the recorded file", cmdline.For(in.Name, "migrator node file --node %v", p.Nodes[0]))
+	file.Node = fmt.Sprint(p.Nodes[0])
+	return p.running(action, file)
+}
+
+// dangerouslyEdited reports whether a node must not start with its current file.
+func dangerouslyEdited(in *Input, id int32) bool {
+	_, changed := in.changedFile(id)
+	return changed && !in.State.Finished && !in.Edits[id].Harmless
 }

@@ -38,18 +38,23 @@ func notReady(in *Input, _ []Problem) []Problem {
 
 // failingGates are the gates that fail although no node or service is known to be down.
 func failingGates(in *Input, found []Problem) []Problem {
-	if slices.ContainsFunc(found, func(p Problem) bool { return p.causeID != "" && p.ID != lagging }) {
-		return nil
-	}
+	caused := slices.ContainsFunc(found, func(p Problem) bool { return p.causeID != "" && p.ID != lagging && p.ID != FileEdited })
 	var out []Problem
 	for _, v := range in.Judgement.Verdicts {
+		deletesRecords := v.Gate == gates.SettingsInForce // a lost retention config follows from no outage, and cannot wait
+		edited := slices.ContainsFunc(found, func(p Problem) bool { return p.ID == FileEdited && slices.Contains(p.Gates, v.Gate) })
+		if explained := edited || caused && !deletesRecords; explained || v.Result != gates.Fail {
+			continue
+		}
 		starting := in.State.Finished && in.Now.Sub(v.Since) < minSlowDuration // after the migration, operators restart nodes as they like
 		described := slices.ContainsFunc(in.Traffic.Incidents, func(i traffic.Incident) bool { return i.Open() && gates.GateOfIncident(i) == v.Gate })
-		if v.Result != gates.Fail || described || !matters(*in, v) || later(in, v) || underWay(in, v) || starting || slices.Contains(in.lagging().Gates, v.Gate) {
+		if described || !matters(*in, v) || later(in, v) || underWay(in, v) || starting || slices.Contains(in.lagging().Gates, v.Gate) {
 			continue
 		}
 		p := gateProblem(in, v.Verdict)
-		p.ID, p.causeID = ConditionID(v.Gate), v.Gate
+		if p.ID, p.causeID = ConditionID(v.Gate), v.Gate; deletesRecords {
+			p.rank = urgent
+		}
 		for _, other := range in.Judgement.Verdicts {
 			if other.WaitsFor == v.Gate {
 				p.Hides = append(p.Hides, other.Gate)
@@ -200,7 +205,7 @@ func unknownFor(gate string) time.Duration {
 // unobserved is a fact that the migration has been waiting for in vain.
 func unobserved(in *Input, found []Problem) []Problem {
 	step, _ := in.State.OpenStep()
-	if in.State.Finished || delayedBySync(in) || in.Decision.Verb == phases.Ask || step.Kind == plan.SoakEnd || step.Untimed() || slices.ContainsFunc(found, func(p Problem) bool { return p.causeID != "" }) {
+	if in.State.Finished || delayedBySync(in) || in.Decision.Verb == phases.Ask || step.Kind == plan.SoakEnd || step.Untimed() || slices.ContainsFunc(found, func(p Problem) bool { return p.causeID != "" && p.ID != FileEdited }) {
 		return nil
 	}
 	for _, v := range in.Judgement.Verdicts {

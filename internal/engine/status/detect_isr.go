@@ -77,9 +77,11 @@ func describeLagging(in Input) Problem {
 	if step, _ := in.State.OpenStep(); len(step.Batch) > 0 && len(lists.Without(behind, step.Batch)) > 0 {
 		c.Cause += " (this step does not restart " + nodeList(in, lists.Without(behind, step.Batch)) + ")"
 	}
-	down := slices.DeleteFunc(unreachable(&in, in.Inventory.Brokers), func(id int32) bool { return !slices.Contains(behind, id) })
+	down := slices.DeleteFunc(unreachable(&in, in.Inventory.Brokers), func(id int32) bool {
+		return !slices.Contains(behind, id) || outageKindOf(&in, id) == beingRestarted
+	})
 	if c.Transient = !overdue && len(down) == 0; len(down) > 0 {
-		c.Action = "Bring " + nodeList(in, down) + " back. Replicas then catch up automatically."
+		c = c.remediedLike(describeNodes(&in, down))
 	}
 	holdsRestart := slices.Contains(held, gates.ISRWithout)
 	if holdsRestart {

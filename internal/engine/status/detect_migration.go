@@ -49,7 +49,7 @@ func findDualWriteStall(in *Input) ([]subject, bool) {
 		return when(true)
 	}
 	znode, ok := in.Snapshot.Migration.Get()
-	if !ok {
+	if outdated := in.Snapshot.Begun.Sub(in.Snapshot.Migration.Begun()) > noticeAfter; !ok || outdated { // an old read always looks stalled
 		return nil, false
 	}
 	log, _ := in.Snapshot.Log.Get()
@@ -201,6 +201,26 @@ func describeSafetyAlarms(in *Input, subjects []subject) Problem {
 		}
 		return gateProblem(in, v.Verdict)
 	}
+}
+
+// furtherAlarms lists the failing alarms that neither the condition nor the block describes.
+func furtherAlarms(in *Input, found []Problem) (out []Problem) {
+	i := slices.IndexFunc(found, func(p Problem) bool { return p.ID == SafetyAlarm && !p.Recovering })
+	if i < 0 {
+		return nil
+	}
+	described := append([]string{gates.Inventory}, found[i].Gates...) // a node that is down fails inventory
+	if b := in.State.Blocked; b != nil {
+		described = append(described, b.Gate)
+	}
+	for _, v := range phases.FailingAlarms(in.State, in.Judgement) {
+		if !slices.Contains(described, v.Gate) {
+			p := gateProblem(in, v.Verdict)
+			p.ID, p.Severity, p.rank = ConditionID(v.Gate), SeverityCritical, urgent
+			out = append(out, p)
+		}
+	}
+	return out
 }
 
 func findSlowStep(in *Input) ([]subject, bool) {

@@ -78,12 +78,13 @@ func missingVoters(in *Input, _ []Problem) []Problem {
 		Headline: "Not every controller is a voter.", Cause: fmt.Sprintf("only %d of %d controllers are voters", q.Configured, len(all))}.running("Do not start a controller manually. Run %s.", quorumAct(in))}
 }
 
-const followQuorumAdvice = "Do not restart brokers. Run %s and follow its advice."
+const followQuorumAdvice = "Run %s and follow its advice. Do not restart running brokers until the quorum works."
 
 func describeQuorumOutage(in *Input, _ []subject) Problem {
 	controllers := in.Inventory.Controllers
 	c := Problem{causeID: "quorum", rank: outage, Gates: []string{gates.Inventory, gates.NoOtherDown, gates.QuorumFormed}, Nodes: unreachable(in, controllers),
 		Headline: "The controller quorum is not making progress."}.running(followQuorumAdvice, quorumAct(in))
+	c.revives = c.Nodes
 	up := len(controllers) - len(c.Nodes)
 	faults, _ := loggedFaults(in)
 	c.Cause = fmt.Sprintf("%d of %d controllers are reachable; %s", up, len(controllers), withoutQuorum(in)) + faults

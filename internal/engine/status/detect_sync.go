@@ -67,7 +67,8 @@ func (p Problem) behindDualWrite(in *Input) Problem {
 		return p
 	}
 	if sync := longSync(in, nil); len(sync) > 0 && len(exited(in, cluster.IDs(in.Inventory.Brokers))) == 0 {
-		p.Gates, p.Action, p.Command = slices.Concat(p.Gates, sync[0].Gates), sync[0].Action, nil
+		p = p.remediedLike(sync[0])
+		p.Gates = slices.Concat(p.Gates, sync[0].Gates)
 		p.Cause = humanize.Sentences("the ZooKeeper-mode brokers have no controller, so they get no new leaders and may get no producer IDs", sync[0].Headline+" "+humanize.Capitalize(sync[0].Cause)+".")
 	} else if backlog, ok := catchingUp(in); ok {
 		p.Gates = slices.Concat(p.Gates, backlog.Gates)

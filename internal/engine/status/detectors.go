@@ -5,6 +5,7 @@ import "time"
 // The problems that never become conditions. A failing gate has its own name as the ID.
 const (
 	StepBlocked       ConditionID = "blocked"
+	diskEmpty         ConditionID = "disk-empty"
 	lagging           ConditionID = "lagging"
 	notConfirmed      ConditionID = "unconfirmed"
 	quotaStale        ConditionID = "quota-stale"
@@ -57,6 +58,7 @@ func detectors() []detector {
 		{id: DualWriteStopped, title: "a stop of dual write", delay: raiseAfter, find: findDualWriteStall, describe: describeDualWriteStall},
 		{id: MetadataDiverged, title: "diverged metadata", find: findDivergence, describe: describeDivergence},
 		{id: SafetyAlarm, title: "a safety alarm", find: findSafetyAlarms, describe: describeSafetyAlarms},
+		{check: furtherAlarms},
 		{check: missingVoters},
 		{id: NodeDown, title: "a node failure", delay: raiseAfter, find: findDownNodes, early: failedNodes, describe: describeDownNodes},
 		{id: ApplicationStopped, title: "a stopped application", find: findStoppedApplications, describe: describeStoppedApplications},

@@ -1,12 +1,14 @@
 package status
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/phases/schedule"
 )
@@ -18,6 +20,8 @@ type Scheduled struct {
 	By        string     `json:"by"`
 	At        time.Time  `json:"at"`         // of the approval
 	NotBefore *time.Time `json:"not_before"` // the chosen time, if any
+	// Start is the chosen time or the next change window. It is nil once that has come.
+	Start *time.Time `json:"start,omitempty"`
 }
 
 // Pause is an accepted pause.
@@ -61,7 +65,11 @@ func (s *Status) describeSchedule(in Input) {
 		}
 	}
 	if a := in.State.Scheduled; a != nil {
-		s.Scheduled = &Scheduled{a.Plan, a.Digest, a.By, a.At, stamp(a.NotBefore)}
+		s.Scheduled = &Scheduled{a.Plan, a.Digest, a.By, a.At, stamp(a.NotBefore), nil}
+		// While a gate fails, no plan is offered and none is held, but the approval stays in effect.
+		if h := cmp.Or(in.Hold, schedule.OfPlan(in.Config.Windows, *cmp.Or(in.Offer, new(plan.Plan)), a.NotBefore, in.Now)); h != nil {
+			s.Scheduled.Start = h.Until
+		}
 	}
 	if in.Hold != nil {
 		s.ETASeconds, s.Story.SecondsLeft = nil, nil
@@ -114,9 +122,15 @@ func Waves(all []Status) map[string]int {
 	return config.Waves(after)
 }
 
-// Starts is when a held plan or step starts, or what it waits for. It is empty without a hold.
+// Starts is when a scheduled plan or a held step starts, or what it waits for. It is empty without one.
 func (s Status) Starts() string {
 	switch {
+	case s.Scheduled != nil && s.Pause != nil:
+		return "after resume"
+	case s.Scheduled != nil && s.Scheduled.Start != nil:
+		return schedule.Clock(*s.Scheduled.Start)
+	case s.Scheduled != nil && s.Hold == nil:
+		return "when gates pass"
 	case s.Hold == nil:
 		return ""
 	case s.Hold.Until != nil:

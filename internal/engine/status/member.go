@@ -106,9 +106,8 @@ func joinManually(id int32) string {
 	return fmt.Sprintf("Give broker %d a properties file in the mode of the other brokers, and version 0 of meta.properties. Start it only when each of its partitions has another leader.", id)
 }
 
-const checkVolumes = "Check that its volumes are mounted."
-
 func (p Problem) askingForReplacement(in *Input, id int32) Problem {
+	checkVolumes := fmt.Sprintf("Check that the volumes of broker %d are mounted.", id)
 	p.Cause = "it is down, and its meta.properties or its properties file is missing"
 	if noMeta, _ := gates.Emptied(in.Snapshot, id); noMeta && gates.OnlyBrokerDown(in.Snapshot, in.Inventory) {
 		p.Action, p.Command = gates.OnlyReplicaAction(id), nil
@@ -138,7 +137,7 @@ func emptiedBroker(in *Input, found []Problem) []Problem {
 		return nil
 	}
 	n := in.Inventory.Brokers[i]
-	p := Problem{ID: "disk-empty", rank: halting, needsOperator: true, Nodes: []int32{n.ID}, Headline: fmt.Sprintf("Broker %d may have an empty disk.", n.ID)}.
+	p := Problem{ID: diskEmpty, rank: halting, needsOperator: true, Nodes: []int32{n.ID}, revives: []int32{n.ID}, Headline: fmt.Sprintf("Broker %d may have an empty disk.", n.ID)}.
 		askingForReplacement(in, n.ID)
 	if held {
 		p.Cause, p.Action, p.Command = in.State.Blocked.Why, in.State.Blocked.ToDo, nil

@@ -34,59 +34,62 @@ const (
 
 // Status is one migration as people and scripts see it. Absent is null.
 type Status struct {
-	Name          string            `json:"name"`
-	ConfigPath    string            `json:"config_path,omitempty"`   // the file or directory that the service loaded
-	KafkaVersion  string            `json:"kafka_version,omitempty"` // kafka.version; during an upgrade, see the nodes
-	Simulated     bool              `json:"simulated,omitempty"`     // a cluster of `migrator demo`
-	ClusterID     *string           `json:"cluster_id"`
-	Phase         *cluster.Phase    `json:"phase"`
-	PhaseComplete bool              `json:"phase_complete"`
-	RunStatus     RunStatus         `json:"run_status"`
-	Pausing       bool              `json:"pausing,omitempty"`     // a pause was accepted, and takes effect after the open step
-	Pause         *Pause            `json:"pause,omitempty"`       // also while it has not taken effect, or the migration is blocked
-	Reversed      bool              `json:"reversed,omitempty"`    // the last plan was a revert, or was abandoned or withdrawn
-	Abandonable   bool              `json:"abandonable,omitempty"` // the running plan is held at a step that has changed nothing
-	Uncommitted   bool              `json:"uncommitted,omitempty"` // the running plan is irreversible, but has not changed the cluster yet
-	Severity      Severity          `json:"severity"`
-	Problems      []Problem         `json:"problems"`            // most important first
-	Reminders     []string          `json:"reminders,omitempty"` // Unapplied, and nodes that do not start at boot
-	Unapplied     []string          `json:"unapplied,omitempty"` // changes to migrations.yaml that are not in effect
-	Detail        string            `json:"detail"`              // the current decision, in terms of steps and gates
-	Conditions    []Condition       `json:"conditions"`          // most severe first
-	Headline      string            `json:"headline"`
-	Since         *time.Time        `json:"since"`
-	Next          string            `json:"next"`
-	Story         Story             `json:"story"`
-	ETASeconds    *float64          `json:"eta_seconds"`
-	Attempt       int               `json:"attempt"`
-	Step          *StepView         `json:"step"`   // the open one
-	Manual        []Errand          `json:"manual"` // what a person is to do in the open step
-	Gates         []Gate            `json:"gates"`
-	Overrides     []Override        `json:"overrides,omitempty"`
-	Nodes         []Node            `json:"nodes"`
-	ZooKeeper     []ZooKeeperServer `json:"zookeeper,omitempty"` // while the migration needs it
-	Partitions    *int              `json:"partitions,omitempty"`
-	CatchUp       *facts.CatchUp    `json:"catch_up,omitempty"` // while a plan runs and a live broker is out of an ISR
-	Quorum        *quorum.Summary   `json:"quorum"`             // null while the cluster does not depend on one
-	Applications  *Applications     `json:"applications,omitempty"`
-	Soak          *Soak             `json:"soak"`
-	Drill         *Drill            `json:"drill"`
-	Revert        Revert            `json:"revert"`
-	Epochs        *Epochs           `json:"epochs"`
-	Window        *Window           `json:"controllerless_window"` // null: there was none
-	Canary        *facts.Felt       `json:"canary"`
-	ClientStall   *float64          `json:"client_stall_seconds"` // for how long our own client has not been able to write
-	PlannedStall  bool              `json:"-"`                    // the approved plan announced that stall
-	Plan          *Plan             `json:"plan"`                 // offered or running
-	Journey       []Leg             `json:"journey,omitempty"`    // every plan of the way, where nodes have software
-	Approvals     *Approvals        `json:"approvals"`            // null: no plan waits for two people
-	After         []string          `json:"after,omitempty"`      // the migrations that it follows
-	Scheduled     *Scheduled        `json:"scheduled,omitempty"`
-	Canceled      *Canceled         `json:"canceled,omitempty"` // until the next approval
-	Hold          *schedule.Hold    `json:"hold,omitempty"`
-	Blocked       *Reason           `json:"blocked"`
-	ObservedAt    *time.Time        `json:"observed_at"`
-	Seq           uint64            `json:"seq"` // last journal entry
+	Name          string             `json:"name"`
+	ConfigPath    string             `json:"config_path,omitempty"`   // the file or directory that the service loaded
+	KafkaVersion  string             `json:"kafka_version,omitempty"` // kafka.version; during an upgrade, see the nodes
+	Simulated     bool               `json:"simulated,omitempty"`     // a cluster of `migrator demo`
+	ClusterID     *string            `json:"cluster_id"`
+	Phase         *cluster.Phase     `json:"phase"`
+	PhaseComplete bool               `json:"phase_complete"`
+	RunStatus     RunStatus          `json:"run_status"`
+	Pausing       bool               `json:"pausing,omitempty"`     // a pause was accepted, and takes effect after the open step
+	Pause         *Pause             `json:"pause,omitempty"`       // also while it has not taken effect, or the migration is blocked
+	Reversed      bool               `json:"reversed,omitempty"`    // the last plan was a revert, or was abandoned or withdrawn
+	Abandonable   bool               `json:"abandonable,omitempty"` // the running plan is held at a step that has changed nothing
+	Uncommitted   bool               `json:"uncommitted,omitempty"` // the running plan is irreversible, but has not changed the cluster yet
+	Severity      Severity           `json:"severity"`
+	Problems      []Problem          `json:"problems"`                   // the worst harm to clients first
+	Remedies      []Remedy           `json:"remedies,omitempty"`         // of all problems, in the order in which to apply them
+	Armed         string             `json:"armed,omitempty"`            // what is approved, scheduled or paused, and by whom
+	Incidents     []record.Condition `json:"recent_incidents,omitempty"` // conditions that ended in the last day, newest first
+	Reminders     []string           `json:"reminders,omitempty"`        // Unapplied, and nodes that do not start at boot
+	Unapplied     []string           `json:"unapplied,omitempty"`        // changes to migrations.yaml that are not in effect
+	Detail        string             `json:"detail"`                     // the current decision, in terms of steps and gates
+	Conditions    []Condition        `json:"conditions"`                 // most severe first
+	Headline      string             `json:"headline"`
+	Since         *time.Time         `json:"since"`
+	Next          string             `json:"next"`
+	Story         Story              `json:"story"`
+	ETASeconds    *float64           `json:"eta_seconds"`
+	Attempt       int                `json:"attempt"`
+	Step          *StepView          `json:"step"`   // the open one
+	Manual        []Errand           `json:"manual"` // what a person is to do in the open step
+	Gates         []Gate             `json:"gates"`
+	Overrides     []Override         `json:"overrides,omitempty"`
+	Nodes         []Node             `json:"nodes"`
+	ZooKeeper     []ZooKeeperServer  `json:"zookeeper,omitempty"` // while the migration needs it
+	Partitions    *int               `json:"partitions,omitempty"`
+	CatchUp       *facts.CatchUp     `json:"catch_up,omitempty"` // while a plan runs and a live broker is out of an ISR
+	Quorum        *quorum.Summary    `json:"quorum"`             // null while the cluster does not depend on one
+	Applications  *Applications      `json:"applications,omitempty"`
+	Soak          *Soak              `json:"soak"`
+	Drill         *Drill             `json:"drill"`
+	Revert        Revert             `json:"revert"`
+	Epochs        *Epochs            `json:"epochs"`
+	Window        *Window            `json:"controllerless_window"` // null: there was none
+	Canary        *facts.Felt        `json:"canary"`
+	ClientStall   *float64           `json:"client_stall_seconds"` // for how long our own client has not been able to write
+	PlannedStall  bool               `json:"-"`                    // the approved plan announced that stall
+	Plan          *Plan              `json:"plan"`                 // offered or running
+	Journey       []Leg              `json:"journey,omitempty"`    // every plan of the way, where nodes have software
+	Approvals     *Approvals         `json:"approvals"`            // null: no plan waits for two people
+	After         []string           `json:"after,omitempty"`      // the migrations that it follows
+	Scheduled     *Scheduled         `json:"scheduled,omitempty"`
+	Canceled      *Canceled          `json:"canceled,omitempty"` // until the next approval
+	Hold          *schedule.Hold     `json:"hold,omitempty"`
+	Blocked       *Reason            `json:"blocked"`
+	ObservedAt    *time.Time         `json:"observed_at"`
+	Seq           uint64             `json:"seq"` // last journal entry
 
 	// QuorumUnused is set while the brokers do not depend on the KRaft controllers.
 	QuorumUnused bool `json:"quorum_unused,omitempty"`

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/record"
 	"migrator/internal/quorum"
 )
 
@@ -34,6 +35,8 @@ type Monitor struct {
 	resync      gates.Resync
 	// plannedUntil is the time of the last snapshot in which the canary was down as planned.
 	plannedUntil time.Time
+	// failed are the nodes that have raised node-down, and have not responded since.
+	failed []int32
 }
 
 // track is the accumulated state of one detector.
@@ -42,6 +45,7 @@ type track struct {
 	known    bool // the facts of the last snapshot were known
 	active   *Problem
 	clearing time.Time // since when the active condition has been absent
+	waived   bool      // it is absent only because it no longer counts
 }
 
 // Observe takes in the snapshot of in, with the gates' memory after that snapshot.
@@ -56,6 +60,7 @@ func (m Monitor) Observe(in Input, memory gates.Memory) Monitor {
 	if minISR, ok := in.Snapshot.MinISR.Get(); ok {
 		next.minISR = minISR
 	}
+	next.failed = slices.DeleteFunc(m.failedNodes(in.State), func(id int32) bool { return !silent(&in, id) || givenUp(&in, id) })
 	in.Monitor = next
 	for i, d := range detectors() {
 		t := m.track(i)
@@ -64,7 +69,19 @@ func (m Monitor) Observe(in Input, memory gates.Memory) Monitor {
 		}
 		next.tracks = append(next.tracks, t)
 	}
+	next.failed = next.failedNodes(in.State)
 	return next
+}
+
+// failedNodes begins with the journal, because the service may have restarted during a retry.
+func (m Monitor) failedNodes(s record.State) []int32 {
+	if i := slices.IndexFunc(s.Raised, func(c record.Condition) bool { return c.ID == string(NodeDown) }); i >= 0 && m.tracks == nil {
+		return slices.Clone(s.Raised[i].Nodes)
+	}
+	if down, ok := m.Raised(NodeDown); ok && down.Clearing.IsZero() {
+		return append(lists.Without(m.failed, down.Nodes), down.Nodes...)
+	}
+	return slices.Clone(m.failed)
 }
 
 func (m Monitor) track(i int) track {
@@ -103,7 +120,10 @@ func (t track) observe(in *Input, d detector, at time.Time) track {
 		c.Extent, next.active = len(lasting), &c
 	case t.active != nil:
 		if clearing := cmp.Or(t.clearing, at); at.Sub(clearing) < clearAfter {
-			next.active, next.clearing = t.active, clearing
+			next.active, next.clearing, next.waived = t.active, clearing, t.waived
+			if t.clearing.IsZero() {
+				next.waived = waived(in, *t.active, t.since)
+			}
 			maps.Copy(next.since, t.since) // a relapse does not wait for the delay again
 		}
 	}
@@ -134,7 +154,7 @@ func (t track) problem(in *Input, d detector) (Problem, bool) {
 		p = d.describe(in, subjects)
 		p.ID, p.Severity, p.Since = d.id, d.id.Severity(), t.active.Since
 	case known:
-		return recovering(in, d, p), true
+		return recovering(in, d, p, t.waived || t.clearing.IsZero()), true
 	}
 	if p.Severity == SeverityCritical {
 		p.rank = outage
@@ -142,16 +162,14 @@ func (t track) problem(in *Input, d detector) (Problem, bool) {
 	return p, true
 }
 
-func recovering(in *Input, d detector, was Problem) Problem {
+func recovering(in *Input, d detector, was Problem, unproven bool) Problem {
 	p := Problem{ID: d.id, Severity: was.Severity, Nodes: was.Nodes, Since: was.Since, Recovering: true, rank: clearing,
-		Headline: "Recovering from " + d.title + ".", Cause: "the problem is gone, and counts as resolved if it stays away for " + formatDuration(clearAfter) + ". It was: “" + was.Headline + "”", Action: nothing}
-	if step, ok := activeStep(in); ok && len(was.Nodes) > 0 && (len(lists.Without(was.Nodes, step.Batch)) == 0 || drilling(in) && slices.Equal(was.Nodes, unreachable(in, in.Inventory.Controllers))) {
-		p.Cause = "migrator is restarting " + nodeList(*in, was.Nodes) + ", which should end the problem of the last " + formatDuration(in.Now.Sub(was.Since)) + ". If the restart fails or takes " + formatDuration(in.StepTimeout) + ", the step blocks and migrator alerts"
-	} else if in.reverts() && d.id == SafetyAlarm && in.State.Run.Approved.After(was.Since) {
-		p.Cause = "the revert has started, which should end the problem; it blocks if it cannot continue. The problem was: “" + was.Headline + "”"
+		Headline: "Recovering from " + d.title + ".", Cause: "the problem is gone, and counts as resolved after " + formatDuration(clearAfter) + ". It was: “" + was.Headline + "”", Action: nothing}
+	if unproven {
+		p.Cause = "the problem no longer applies to the migration. It was: “" + was.Headline + "”"
 	}
 	if _, behind, _ := underReplicated(*in); len(behind) > 0 {
-		p.Cause = humanize.Sentence(p.Cause) + " " + humanize.Capitalize(nodeList(*in, behind)) + " must still rejoin the ISR, and migrator reports it if that takes too long."
+		p.Cause = humanize.Sentence(p.Cause) + " " + humanize.Capitalize(nodeList(*in, behind)) + " must still rejoin the ISR."
 	}
 	if writes := canaryWrites(in); writes != "" && was.Severity == SeverityCritical {
 		p.Cause = writes + " " + humanize.Sentence(p.Cause)
@@ -191,18 +209,25 @@ func unconfirmed(in *Input, found []Problem) []Problem {
 
 func firstSigns(in *Input, title string, p Problem, alertAfter string) []Problem {
 	return []Problem{{ID: notConfirmed, Transient: true, Since: p.Since, Nodes: p.Nodes, Gates: p.Gates, Headline: "There are first signs of " + title + ".",
-		Cause:  humanize.Sentences("it appears that "+uncapitalize(p.Headline)+" A short election or a slow response looks the same.", canaryWrites(in)),
-		Action: "No action is needed yet, but keep watching and restart nothing. If it lasts " + alertAfter + ", migrator alerts and says what to do."}}
+		Cause:  humanize.Sentences(uncapitalize(p.Headline), canaryWrites(in)),
+		Action: "No action is needed yet. Restart nothing: migrator alerts if it lasts " + alertAfter + "."}}
 }
 
-// Raised returns a condition as it was last observed, and since when it has been clearing.
-func (m Monitor) Raised(id ConditionID) (p Problem, clearing time.Time, ok bool) {
+// Raised is a condition as it was last observed.
+type Raised struct {
+	Problem
+	Clearing time.Time // since when it has been absent
+	Waived   bool      // no recovery was observed
+}
+
+// Raised returns a condition that has not been cleared.
+func (m Monitor) Raised(id ConditionID) (Raised, bool) {
 	for _, t := range m.tracks {
 		if t.active != nil && t.active.ID == id {
-			return *t.active, t.clearing, true
+			return Raised{*t.active, t.clearing, t.waived}, true
 		}
 	}
-	return Problem{}, time.Time{}, false
+	return Raised{}, false
 }
 
 // Knows reports whether the last snapshot had the facts needed to evaluate a condition.

@@ -36,7 +36,7 @@ func (o *observing) over(d time.Duration, change func(in *Input, second int)) []
 	}
 	var ids []ConditionID
 	for _, id := range ConditionIDs() {
-		if c, _, raised := o.monitor.Raised(id); raised && id != QuorumUnavailable { // these snapshots have no quorum; the simulator's tests have
+		if c, raised := o.monitor.Raised(id); raised && id != QuorumUnavailable { // these snapshots have no quorum; the simulator's tests have
 			ids = append(ids, c.ID)
 		}
 	}
@@ -143,8 +143,8 @@ func TestMonitor_ARelapseIsNotRecovering(t *testing.T) {
 	o.over(time.Minute, offline)
 	o.over(2*time.Second, func(*Input, int) {})
 	o.over(time.Second, offline)
-	if _, clearing, raised := o.monitor.Raised(PartitionsOffline); !raised || !clearing.IsZero() {
-		t.Errorf("raised %t, clearing since %s", raised, clearing)
+	if c, raised := o.monitor.Raised(PartitionsOffline); !raised || !c.Clearing.IsZero() {
+		t.Errorf("raised %t, clearing since %s", raised, c.Clearing)
 	}
 }
 

@@ -73,7 +73,7 @@ func (s Status) Label() (label string, since *time.Time) {
 		return StateObserving, s.Story.Since
 	case s.Story.DiscouragesApproval() && lead.Transient:
 		return StateWaiting, s.Story.Since
-	case s.Story.DiscouragesApproval(), troubled && !lead.Transient && slices.Contains([]StoryState{StoryLooking, StoryWorking, StoryWaiting}, s.Story.State):
+	case s.Story.DiscouragesApproval(), troubled && !lead.Transient && slices.Contains([]StoryState{StoryLooking, StoryWorking, StoryWaiting, StoryPaused}, s.Story.State):
 		return StateActionRequired, s.Story.Since
 	default:
 		return s.State(), s.Story.Since

@@ -29,7 +29,8 @@ type Problem struct {
 	Cause    string        `json:"cause"`
 	Action   string        `json:"action"`
 	Command  *Act          `json:"command"`
-	Diff     []string      `json:"diff,omitempty"` // redacted lines of a file that was changed
+	Manual   string        `json:"manual,omitempty"` // the section with its remedy, relative to docs/
+	Diff     []string      `json:"diff,omitempty"`   // redacted lines of a file that was changed
 	Gates    []string      `json:"gates,omitempty"`
 	Hides    []string      `json:"hides,omitempty"` // gates that are unknown for this reason
 	Explains []ConditionID `json:"explains,omitempty"`
@@ -42,9 +43,17 @@ type Problem struct {
 	rank          rank
 	causeID       string // its ID in story.causes, if it is listed there
 	needsOperator bool   // waiting does not end it
+	harm          harm
+	ofEdits       bool // its nodes have edited files, and may be healthy
+
+	// A detector sets Action and Command to the first action, and then to the later ones. detect
+	// lists them all in remedies, and joins their text in Action.
+	then, remedies []Remedy
+	revives        []int32 // see Remedy
+	disrupts       bool
 }
 
-// rank orders the problems, and decides whether the first one takes over the banner.
+// rank orders the problems of equal harm, puts a cause before its effects, and decides whether the first one takes over the banner.
 type rank int
 
 const (
@@ -72,8 +81,13 @@ func detect(in *Input) []Problem {
 		p.Severity, p.Nodes = cmp.Or(p.Severity, SeverityNone), sampleIDs(p.Nodes)
 		// There is room for an error that ends with its remedy, and for the place that it names.
 		p.Cause = sanitize.Brief(p.Cause, sanitize.MaxCauseBytes+sanitize.MaxLineBytes)
+		p.remedies = append([]Remedy{p.remedy()}, p.then...)
+		for j := range p.remedies {
+			p.remedies[j].Problem = p.ID
+		}
+		p.Action, p.harm, p.Manual = joinActions(p.remedies), harmOf(in, *p), sectionOf(in, *p)
 		if p.ID == SafetyAlarm && in.State.Blocked != nil && !p.Recovering && independentOfBlock(in, *p) {
-			p.rank = halting // its advice may forbid what would otherwise end an outage
+			p.rank = halting // it would have blocked the plan too
 		}
 		if p.Since.IsZero() {
 			p.Since = failingSince(in, p.Gates)
@@ -95,7 +109,7 @@ func Outages(m config.Migration, phase cluster.Phase, s facts.Snapshot) []Proble
 }
 
 // fold omits the problems that a higher-ranked problem explains. It keeps an outage, which
-// describes the impact on clients.
+// describes the impact on clients. The result begins with the worst harm.
 func fold(in *Input, ranked []Problem) []Problem {
 	out := []Problem{}
 	for _, p := range ranked {
@@ -112,11 +126,13 @@ func fold(in *Input, ranked []Problem) []Problem {
 		if cause.Recovering || !p.Recovering {
 			cause.Severity = cause.Severity.or(p.Severity)
 		}
+		cause.harm = max(cause.harm, p.harm)
 		cause.Gates = slices.Concat(cause.Gates, lists.Without(p.Gates, cause.Gates))
 		if p.rank == outage && p.ID != SafetyAlarm && !restated {
 			out = append(out, p)
 		}
 	}
+	slices.SortStableFunc(out, func(a, b Problem) int { return cmp.Compare(b.harm, a.harm) })
 	return out
 }
 
@@ -129,8 +145,12 @@ func explains(in *Input, cause, effect Problem) bool {
 		return true
 	case effect.Recovering:
 		return cause.Recovering || cause.rank == outage || effect.ID == MetadataDiverged && slices.Contains(cause.Gates, gates.Parity) || effect.rank == background
+	case cause.ofEdits && (effect.harm > noHarm || effect.ID == NodeDown || effect.ID == lagging):
+		return false // an edit takes effect only at the next start
 	case cause.ID == StepBlocked && effect.rank == outage:
 		return !independentOfBlock(in, effect)
+	case (effect.ID == PartitionsOffline || effect.ID == UnderMinISR) && stopsController(in, cause):
+		return !slices.ContainsFunc(in.Inventory.Brokers, func(n cluster.Node) bool { return watched(in, n) && silent(in, n.ID) })
 	}
 	switch effect.ID {
 	case StepSlow, SoakStalled, soakReset:
@@ -138,10 +158,9 @@ func explains(in *Input, cause, effect Problem) bool {
 	case NodeDown, PartitionsOffline, UnderMinISR, lagging:
 		return sameNodes || cause.ID == BrokersUnavailable && effect.ID != NodeDown || effect.ID == lagging && sameGate
 	case CanaryCannotWrite:
-		return slices.Contains([]ConditionID{QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR}, cause.ID) ||
-			slices.Contains(cause.Explains, PartitionsOffline)
+		return cause.harm > noHarm && cause.harm < dataLoss || cause.ID == BrokersUnavailable
 	case StepBlocked:
-		return sameNodes && (in.State.Blocked.Gate == gates.Inventory || cause.ID == BrokersUnavailable && len(in.State.Blocked.Exited) == 1)
+		return sameNodes && !effect.ofEdits && (in.State.Blocked.Gate == gates.Inventory || cause.ID == BrokersUnavailable && len(in.State.Blocked.Exited) == 1)
 	case DualWriteStopped:
 		return cause.ID == QuorumUnavailable || cause.ID == ZooKeeperUnavailable
 	case zooKeeperDegraded:
@@ -178,32 +197,6 @@ func (s Status) OtherProblems() []Problem {
 		return s.Problems[1:]
 	}
 	return s.Problems
-}
-
-// OwnAction is the action of one of the other problems, unless the story's action covers it.
-func (s Status) OwnAction(p Problem) string {
-	switch lead, _ := s.Lead(); {
-	case p.Recovering || p.Transient && lead.Transient:
-		return ""
-	case p.Severity == SeverityCritical && slices.Contains(lead.Explains, p.ID):
-		return "This follows from the problem above."
-	case p.Action == lead.Action || slices.Contains(lead.Explains, p.ID):
-		return ""
-	default:
-		return p.Action
-	}
-}
-
-// Commands returns the commands for the summary's next action, in order.
-func (s Status) Commands() []Act {
-	var out []Act
-	lead, _ := s.Lead()
-	for _, a := range []*Act{lead.Command, s.Story.Act} {
-		if a != nil && s.Story.ToDo != nothing && !slices.Contains(out, *a) && (a != s.Story.Act || !s.Story.DiscouragesApproval()) {
-			out = append(out, *a)
-		}
-	}
-	return out
 }
 
 // running sets the command of an action that quotes it in place of %s.

@@ -16,6 +16,7 @@ import (
 // offeringRestart completes an action that asks for the restart of a node.
 func (p Problem) offeringRestart(in *Input, id int32) Problem {
 	s := in.State
+	p.disrupts = true
 	planned := s.Restarting() && s.Blocked == nil && slices.ContainsFunc(s.Run.Plan.Steps, func(step plan.Step) bool { return s.Pending(step) && step.Stops(id) })
 	switch why := phases.WhyNotRestart(s, in.Situation, len(in.Busy) > 0); {
 	case planned:

@@ -50,7 +50,7 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 		if down := unreachable(in, in.Inventory.Controllers); len(down) > 0 && len(problems) > 0 { // the revert restarts controllers
 			r.Availability, r.Note = RevertOnHold, "bring "+nodeList(*in, down)+" back first. Do not restart the active controller: an election can make finalize irreversible"
 		} else if slices.ContainsFunc(problems, func(p Problem) bool { return p.mayHoldRevert() && !p.Transient }) {
-			r.Note = "its restarts may have to wait until the problem is fixed. Decide soon: " + lastChance
+			r.Note = "each of its restarts waits for its gates. Decide soon: " + lastChance
 		}
 	case RevertOnHold:
 		r.Note = "it cannot run now. Do not count on it later, because the next election can make finalize irreversible"
@@ -105,7 +105,7 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 		r.Note = "until you approve finalize"
 	}
 	if len(problems) > 0 && problems[0].mayHoldRevert() && !(len(problems) == 1 && awaitsOnlyRetry(in)) && (in.State.Phase != cluster.Initial || run != nil && run.Plan.Phase == cluster.Load) {
-		r.Note = "its restarts may have to wait until the problem is fixed"
+		r.Note = "each of its restarts waits for its gates"
 	}
 	switch {
 	case expected && in.State.Removing(), expected && stepping && !inSoakStep(in) && (len(in.Busy)+len(in.State.StoppedByUs()) > 0 || !exists && len(problems) == 0):

@@ -13,7 +13,6 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
-	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
 
@@ -161,6 +160,7 @@ func (p Problem) summarize(in Input, state StoryState, blocking bool) Story {
 		}
 	case p.needsOperator || in.State.Finished && blocking && !p.Recovering:
 		out.State = StoryYourTurn
+	case state == StoryPaused: // nothing continues when the problem ends
 	case blocking || p.Recovering || p.ID == StepSlow || p.ID == SoakStalled:
 		out.State = StoryWaiting
 	}
@@ -176,13 +176,11 @@ func (p Problem) effectOnPlan(in *Input) string {
 	gated := len(in.Decision.Awaits) == 0 || slices.ContainsFunc(in.Decision.Awaits, func(set string) bool { _, blocked := in.Judgement.Holding(set); return blocked })
 	switch {
 	case in.State.Drilling() && !drillOnTime(in) && !p.Recovering:
-		return "The failover drill is overdue. It stops no further controller, so you need not pause it, and it blocks when it times out."
+		return "The failover drill is overdue. It stops no further controller, and blocks when it times out."
 	case in.State.Drilling():
 		return "Meanwhile, a failover drill is finishing: migrator restarts the previous active controller, and stops no other."
-	case p.Recovering:
+	case p.Recovering || p.rank == background:
 		return ""
-	case p.rank == background:
-		return "The plan continues while its gates pass, so you need not pause it."
 	case in.State.Finalizing() && revertOf(*in).Possible:
 		return "Finalize continues whenever its gates pass. Let it finish, unless you intend to revert: in that case, pause first."
 	case len(in.State.StoppedByUs()) > 0:
@@ -191,10 +189,8 @@ func (p Problem) effectOnPlan(in *Input) string {
 		return "migrator completes the action that it has begun. " + planWaitsNote
 	case gated:
 		return planWaitsNote
-	case slices.Contains(p.Gates, gates.NoOtherDown) && len(exited(in, p.Nodes)) > 0:
-		return "The next restart has a gate that holds it while a node is down."
 	default:
-		return "The plan is not held at the moment, but it checks the nodes and the ISR again before each broker restart."
+		return ""
 	}
 }
 

@@ -56,7 +56,6 @@ func describeOffer(in Input, p plan.Plan, problems []Problem) Story {
 			first.Cause = humanize.Sentences(first.Cause, "The revert is complete.")
 		}
 		out.Problem, out.Headline, out.Why, out.Since = first.ID, first.Headline, first.Cause, stamp(first.Since)
-		out.ToDo = humanize.Sentences(first.Action, "Do not approve the next plan, "+p.Called()+", until this is resolved, even though its entry gates pass.")
 	}
 	return out
 }

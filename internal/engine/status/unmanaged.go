@@ -36,7 +36,7 @@ func (u Unmanaged) Status(name string, since time.Time) Status {
 	s := Status{Name: name, ObservedAt: &since, Revert: Revert{Availability: RevertUnknown, Unknown: true},
 		Story: Story{State: StoryLooking, Headline: "A service is managing this cluster again.", ToDo: nothing, Causes: []Cause{}}}
 	if u.Cause != "" {
-		p := Problem{ID: ServiceDown, Headline: unmanagedHeadline, Cause: u.Cause, Action: u.Action, Nodes: sampleIDs(u.Stopped), Since: since}
+		p := Problem{ID: ServiceDown, Manual: sections[ClusterUnmanaged], Headline: unmanagedHeadline, Cause: u.Cause, Action: u.Action, Nodes: sampleIDs(u.Stopped), Since: since}
 		if u.Urgent {
 			p.ID = ClusterUnmanaged
 		}

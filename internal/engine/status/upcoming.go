@@ -16,9 +16,13 @@ func later(in *Input, v gates.Judged) bool {
 		return false
 	}
 	next, ok := phases.Offered(in.Course.Plans(), in.State, in.Judgement, in.Config.Soak(cluster.Load))
-	return ok && !slices.ContainsFunc(v.Sets, func(key string) bool {
-		return key == phases.WatchSet || key == phases.RevertSet || key == phases.IncidentSet || key == phases.EnterKey(next.Name)
-	})
+	return ok && !neededBefore(v, next.Name)
+}
+
+// neededBefore reports whether a gate applies at all times, or to the start of a plan.
+func neededBefore(v gates.Judged, plan string) bool {
+	sets := []string{phases.WatchSet, phases.RevertSet, phases.IncidentSet, phases.EnterKey(plan)}
+	return slices.ContainsFunc(v.Sets, func(key string) bool { return slices.Contains(sets, key) })
 }
 
 // Ahead is an upcoming plan with those of its entry gates that are not evaluated yet.

@@ -94,5 +94,5 @@ func describeZooKeeperOutage(in *Input, _ []subject) Problem {
 		}
 	}
 	return Problem{causeID: "zookeeper", rank: urgent, Headline: "ZooKeeper is unreachable.", Cause: humanize.Sentences(cause, canaryWrites(in)),
-		Action: action + " Do not restart brokers or controllers until it is back."}
+		Action: action + " Do not restart running brokers or controllers until it is back."}
 }

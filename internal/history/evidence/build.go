@@ -27,6 +27,7 @@ func Build(entries []journal.Entry, cfg config.Migration, ended ...record.Condit
 	}
 	for _, e := range events {
 		b.take(state, e)
+		b.retry = b.retry.after(state, e)
 		next, err := record.Apply(state, e)
 		if err != nil {
 			return Pack{}, err
@@ -58,6 +59,7 @@ func waivers(cfg config.Migration) []Waiver {
 // toolVersion is the version this program was built as.
 
 type builder struct {
+	retry         retry
 	conditions    []record.Condition
 	interruptions []Interruption
 	pack          Pack
@@ -99,7 +101,7 @@ func (b *builder) take(before record.State, e record.Event) {
 		b.takeStep(before, e)
 	case body.Blocked != nil:
 		b.liftBlock(e) // a new block replaces the previous one
-		b.pack.Blocked = append(b.pack.Blocked, Blocked{At: e.Time, Headline: body.Blocked.Headline, What: body.Blocked.What, ToDo: body.Blocked.ToDo})
+		b.pack.Blocked = append(b.pack.Blocked, Blocked{At: e.Time, Headline: body.Blocked.Headline, What: body.Blocked.What, ToDo: body.Blocked.ToDo, Repeated: b.retry.failedWith(e)})
 	case body.Condition != nil:
 		b.takeCondition(*body.Condition)
 	case body.Accepted != nil:

@@ -32,8 +32,38 @@ func (b *builder) takeCondition(c record.Condition) {
 	b.conditions = append(b.conditions, c)
 }
 
+// retry is the last retry, until the journal shows whether it has helped.
+type retry struct {
+	block *record.BlockedState
+	at    time.Time
+}
+
+func (r retry) after(before record.State, e record.Event) retry {
+	switch e.Kind {
+	case record.KindRetried:
+		return retry{cmp.Or(before.Blocked, r.block), e.Time}
+	case record.KindBlocked, record.KindStepDone, record.KindApproved:
+		return retry{}
+	default:
+		return r
+	}
+}
+
+// failedWith reports whether a new block is the one that was retried. An alarm has no step that
+// could complete, but it returns with the next poll.
+func (r retry) failedWith(e record.Event) bool {
+	next := e.Body.Blocked
+	same := r.block != nil && r.block.Step == next.Step && r.block.Gate == next.Gate
+	return same && (next.Step != "" || e.Time.Sub(r.at) < time.Minute)
+}
+
 func incidents(conditions []record.Condition, blocks []Blocked) []Incident {
 	for _, b := range blocks {
+		if b.Repeated {
+			previous := &conditions[len(conditions)-1]
+			previous.Until, previous.Recurrences = *cmp.Or(b.Until, new(time.Time)), previous.Recurrences+1
+			continue
+		}
 		conditions = append(conditions, record.Condition{ID: BlockID, Headline: cmp.Or(b.Headline, "A step was blocked."), Cause: b.What, Since: b.At, Until: *cmp.Or(b.Until, new(time.Time))})
 	}
 	slices.SortStableFunc(conditions, func(a, b record.Condition) int { return a.Since.Compare(b.Since) })

@@ -175,6 +175,8 @@ type Blocked struct {
 	ToDo     string     `json:"to_do"`
 	Until    *time.Time `json:"until"`
 	By       string     `json:"by"` // who lifted it
+	// Repeated: the previous block has returned after a retry.
+	Repeated bool `json:"repeated,omitempty"`
 }
 
 // Rehearsed is one rehearsal that was registered.

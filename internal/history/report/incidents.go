@@ -72,9 +72,16 @@ func ending(p evidence.Pack, i evidence.Incident) string {
 		}
 	}
 	for _, b := range slices.Backward(p.Blocked) {
-		if during(b.At) && b.Until != nil && b.By != "migrator" {
+		if !during(b.At) {
+			continue
+		}
+		if b.By != "migrator" {
 			return b.By + " cleared the block"
 		}
+		break // an earlier retry did not end the incident
+	}
+	if slices.ContainsFunc(i.Conditions, func(c record.Condition) bool { return c.Waived && c.Until.Equal(*i.Ended) }) {
+		return "No longer tracked from " + i.Ended.UTC().Format("15:04")
 	}
 	if slices.ContainsFunc(i.Conditions, func(c record.Condition) bool { return c.Unobserved }) {
 		return "Resolved while migrator was not running"

@@ -12,6 +12,8 @@ func (t *builder) condition(e record.Event) {
 		t.addEvent(e, Failed, c.Cause, "critical: %s", c.Headline)
 	case e.Kind == record.KindRaised:
 		t.addEvent(e, Warned, c.Cause, "warning: %s", c.Headline)
+	case c.Waived:
+		t.addEvent(e, Warned, "no recovery was observed", "no longer tracked after %s: %s", humanize.Age(c.Until.Sub(c.Since)), c.Headline)
 	case c.Unobserved:
 		t.addEvent(e, Done, "", "resolved while migrator was not running: %s", c.Headline)
 	case c.Recurrences > 0:

@@ -18,13 +18,18 @@ type Condition struct {
 	Recurrences int `json:"recurrences,omitempty"`
 	// Unobserved: it ended at some time before Until, while no service was running.
 	Unobserved bool `json:"unobserved,omitempty"`
+	// Waived: no recovery was observed. It was accepted, or it no longer applied.
+	Waived bool `json:"waived,omitempty"`
 }
 
 func (s *State) applyCondition(e Event) error {
 	return with(e.Body.Condition, func(c Condition) error {
-		s.Raised = slices.DeleteFunc(slices.Clone(s.Raised), func(open Condition) bool { return open.ID == c.ID })
+		sameKind := func(other Condition) bool { return other.ID == c.ID }
+		s.Raised = slices.DeleteFunc(slices.Clone(s.Raised), sameKind)
 		if e.Kind == KindRaised {
 			s.Raised = append(s.Raised, c)
+		} else {
+			s.Cleared = append(slices.DeleteFunc(slices.Clone(s.Cleared), sameKind), c)
 		}
 		return nil
 	})

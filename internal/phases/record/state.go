@@ -55,6 +55,8 @@ type State struct {
 	Dismissed map[string]bool
 	// Raised are the conditions that have not been cleared.
 	Raised []Condition
+	// Cleared has the last ended condition of each kind.
+	Cleared []Condition
 	// Rehearsals that were registered, in any attempt.
 	Rehearsals []gates.Rehearsal
 	// Turns are what was changed in this attempt.

@@ -118,6 +118,9 @@ func (l *Life) lineFacts(s *facts.Snapshot, want observe.Want, begun time.Time) 
 		case !ok && len(n.Logs.Argv) > 0:
 			s.Lines[id] = facts.Known(facts.Lines{Unsupported: true, Why: unmarked}, "log", begun)
 			continue
+		case !ok && slices.Contains(want.Resume, id):
+			mark = len(n.lines)
+			l.marks[id] = mark
 		case !ok:
 			s.Lines[id] = facts.Unknown[facts.Lines](unmarked, "log", begun)
 			continue

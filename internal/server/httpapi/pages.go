@@ -91,10 +91,6 @@ func (s *Server) preflightView(_ echo.Context, m Machine, n *web.Notice) (string
 	return "preflight-page", &page, nil
 }
 
-func (s *Server) quorum(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	return "quorum-page", new(web.NewQuorumPage(m.Status(), n, s.opts.Now())), nil
-}
-
 func (s *Server) reportView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	st := m.Status()
 	pack, err := s.service.Pack(st.Name)

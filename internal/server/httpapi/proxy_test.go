@@ -15,11 +15,13 @@ func TestPrefix_ServesRoutesWithAndWithoutIt(t *testing.T) {
 		t.Run(prefix, func(t *testing.T) {
 			s := newServer(t, waiting(), func(o *Options) { o.Pages.URL = "https://ops.example.com" + prefix })
 			for path, want := range map[string]string{
-				"/":                  `src="` + prefix + `/static/live.js"`,
-				"/all":               `href="` + prefix + `/?name=payments"`,
-				"/plan":              `action="` + prefix + advancePath + `"`,
-				"/static/live.js":    "Idiomorph",
-				"/api/v1/migrations": `"name":"payments"`,
+				"/":                            `src="` + prefix + `/static/live.js"`,
+				"/all":                         `href="` + prefix + `/?name=payments"`,
+				"/plan":                        `action="` + prefix + advancePath + `"`,
+				"/manual/status.md":            `id="conditions"`,
+				"/manual/pictures/stopped.png": "PNG",
+				"/static/live.js":              "Idiomorph",
+				"/api/v1/migrations":           `"name":"payments"`,
 				"/api/v1/migrations/payments/files/c0ffee": "broker.id=2", // the path in a status
 				"/healthz": `"ok":true`,
 			} {

@@ -46,6 +46,7 @@ func (s *Server) routes() *echo.Echo {
 	get("/", s.orKRaftCluster(s.index))
 	get("/all", s.all)
 	get(reviewPage, s.reviewPage)
+	get("/manual/*", s.manual)
 	get("/readiness", s.readinessPage)
 	e.POST("/compare/:name", requireOperator(s.still(s.compare)))
 	get("/fragment", s.fragment)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
 )
@@ -20,6 +21,8 @@ const (
 	resolveDelay = 15 * time.Second
 	// updateInterval is the shortest time between two messages about the same alert.
 	updateInterval = time.Minute
+	// maxPages bounds the further incidents that a flapping cluster opens during one alert.
+	maxPages = 10
 )
 
 func (k Kind) isAlert() bool { return k == Critical || k == Warning || k == Stopped }
@@ -40,7 +43,10 @@ type sighting struct{ first, last time.Time }
 // reopen reuses the entry of an alert for its next occurrence. Open is kept: a recipient
 // that has not received the last resolution gets the next one instead.
 func (e *entry) reopen(n event, now time.Time) {
-	*e = entry{Kind: n.kind, Cause: n.cause, Since: now, Told: []string{}, Open: e.Open, Headline: e.Headline}
+	if len(e.Open) == 0 {
+		e.Pages = nil
+	}
+	*e = entry{Kind: n.kind, Cause: n.cause, Since: now, Told: []string{}, Open: e.Open, Pages: e.Pages, Headline: e.Headline}
 }
 
 // track reports the alert again when it has gained a condition, so that an old alert
@@ -74,9 +80,37 @@ func (e *entry) track(conditions []status.ConditionID, now time.Time) bool {
 	if !gained || now.Sub(e.Reported) < updateInterval {
 		return len(e.Conditions) != before
 	}
-	e.Conditions, e.Reported, e.Told, e.attempts = conditions, time.Time{}, []string{}, nil
 	e.Revision++
+	if e.Outage = e.newOutage(); e.Outage != "" && len(e.Pages) < maxPages {
+		e.Page = fmt.Sprintf("%s-%d", e.Outage, e.Revision)
+		e.Pages = union(e.Pages, []string{e.Page})
+	}
+	e.Conditions, e.Reported, e.Told, e.attempts = conditions, time.Time{}, []string{}, nil
 	return true
+}
+
+// newOutage returns a critical problem that is neither the cause nor an effect of a reported
+// condition, or "". It needs an incident of its own, because an update of an open one pages nobody.
+func (e *entry) newOutage() status.ConditionID {
+	var effects []status.ConditionID
+	for _, p := range e.event.problems {
+		related := append([]status.ConditionID{p.ID}, p.Explains...)
+		unreported := len(lists.Without(related, e.Conditions)) == len(related) && !slices.Contains(effects, p.ID)
+		if unreported && p.Severity == status.SeverityCritical && !p.Recovering {
+			return p.ID
+		}
+		effects = append(effects, p.Explains...)
+	}
+	return ""
+}
+
+// news is the text of the entry's current message.
+func (e *entry) news() event {
+	n := e.event
+	if i := slices.IndexFunc(n.problems, func(p status.Problem) bool { return p.ID == e.Outage }); i >= 0 {
+		n.headline, n.reason = n.problems[i].Headline, n.problems[i].Cause
+	}
+	return n
 }
 
 // end marks an alert as resolved once its cause has been absent for long enough. It
@@ -100,7 +134,7 @@ func (e *entry) resolution(s status.Status) event {
 	n := event{kind: Resolved, headline: "Resolved: " + e.Headline, action: "No action needed.",
 		reason: fmt.Sprintf("The %s began at %s and had cleared by %s.", what, e.Since.UTC().Format(layout), e.Ended.UTC().Format(layout))}
 	if len(s.Problems) > 0 {
-		n.action = status.Instruction(s.Problems[0].Action, s.Problems[0].Command)
+		n.action = remedyText(s, s.Problems[0])
 	} else if s.Story.State == status.StoryStopped || s.Story.State == status.StoryYourTurn {
 		n.action = actionText(s.Story)
 	}

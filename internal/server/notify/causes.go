@@ -46,6 +46,7 @@ type event struct {
 	headline, reason, action string
 	suppressed               bool // present, but held back by something more urgent
 	conditions               []status.ConditionID
+	problems                 []status.Problem
 }
 
 // eventsIn derives the events from a status. known is false before the first poll, when a missing
@@ -96,7 +97,7 @@ func eventsIn(s status.Status) (all []event, known bool) {
 // severityEvent returns the event for the status's severity, with the text of its first problem.
 func severityEvent(s status.Status) []event {
 	newEvent := func(kind Kind, severity status.Severity) event {
-		n := event{kind: kind}
+		n := event{kind: kind, problems: s.Problems}
 		for _, c := range s.Conditions {
 			if c.Severity == severity {
 				n.conditions = append(n.conditions, c.ID)
@@ -122,7 +123,15 @@ func AlertText(s status.Status) (headline, reason, action string) {
 		return s.Story.Headline, s.Story.Why, actionText(s.Story)
 	}
 	p := s.Problems[max(slices.IndexFunc(s.Problems, func(p status.Problem) bool { return p.Severity == s.Severity }), 0)]
-	return p.Headline, p.Cause, status.Instruction(p.Action, p.Command)
+	return p.Headline, p.Cause, remedyText(s, p)
+}
+
+// remedyText prefers the ordered list, because a problem's own action may have to wait for another.
+func remedyText(s status.Status, p status.Problem) string {
+	if len(s.Remedies) == 0 {
+		return status.Instruction(p.Action, p.Command)
+	}
+	return status.Instructions(s.Remedies)
 }
 
 // approvalEvent does not use the status summary, which may describe something more urgent. The

@@ -53,6 +53,9 @@ type entry struct {
 	Revision   int                  `json:"revision,omitempty"`   // counts the updates for new conditions
 	Reported   time.Time            `json:"reported,omitzero"`    // first attempt to send this revision
 	Ended      time.Time            `json:"ended,omitzero"`
+	Outage     status.ConditionID   `json:"outage,omitempty"` // that this revision adds
+	Page       string               `json:"page,omitempty"`   // names the incident of the latest added outage
+	Pages      []string             `json:"pages,omitempty"`  // all such incidents, which end with the alert
 
 	event        event
 	clearedAt    time.Time // when the cause cleared; zero while it is present

@@ -3,6 +3,7 @@ package notify
 import (
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -30,17 +31,26 @@ type Message struct {
 	Resolves   *Kind              `json:"resolves"` // the kind of alert that a resolved message ends
 	// Incident separates an alert from the migration's own alert of the same kind.
 	Incident string `json:"incident,omitempty"`
+
+	// outage names the further incident that the message opens, and outages those that it resolves.
+	outage  string
+	outages []string
 }
 
 // newMessage builds the message for a ledger entry, with the current status summary.
 func newMessage(e *entry, s status.Status, page string, now time.Time) Message {
-	n := e.event
+	n := e.news()
 	var resolves *Kind
 	if !e.Ended.IsZero() {
 		n, resolves = e.resolution(s), new(e.Kind)
 	}
 	m := Message{ID: e.id(s.Name), Time: now.UTC(), Migration: s.Name, Kind: n.kind, Headline: n.headline, Why: n.reason, ToDo: n.action, Story: s.Story,
 		Severity: s.Severity, Conditions: append([]status.Condition{}, s.Conditions...), Resolves: resolves}
+	if resolves == nil {
+		m.outage = e.Page
+	} else {
+		m.outages = slices.Clone(e.Pages)
+	}
 	if page != "" {
 		m.Page = new(clusterPage(page, s.Name))
 	}

@@ -54,11 +54,17 @@ func sendPagerDuty(ctx context.Context, r config.Receiver, m Message) (string, e
 	if err != nil {
 		return "", err
 	}
-	body, err := json.Marshal(pagerDutyEventOf(m, key))
-	if err != nil {
-		return "", fmt.Errorf("encode the event: %w", err)
+	var answer string
+	for _, m.outage = range append([]string{m.outage}, m.outages...) { // a repeated resolve is harmless
+		body, err := json.Marshal(pagerDutyEventOf(m, key))
+		if err != nil {
+			return "", fmt.Errorf("encode the event: %w", err)
+		}
+		if answer, err = post(ctx, r, http.Header{}, body); err != nil {
+			return answer, err
+		}
 	}
-	return post(ctx, r, http.Header{}, body)
+	return answer, nil
 }
 
 func pagerDutyEventOf(m Message, key config.Secret) pagerDutyEvent {
@@ -74,7 +80,7 @@ func pagerDutyEventOf(m Message, key config.Secret) pagerDutyEvent {
 		Timestamp: m.Time,
 		Component: "kafka",
 		Class:     string(m.Kind),
-		Details:   pagerDutyDetails{Cause: sanitize.Line(m.Why), Action: sanitize.Brief(m.ToDo, sanitize.MaxLineBytes)},
+		Details:   pagerDutyDetails{Cause: sanitize.Line(m.Why), Action: sanitize.Brief(m.ToDo, sanitize.MaxCauseBytes)},
 	}
 	for _, c := range m.Conditions {
 		event.Payload.Details.Conditions = append(event.Payload.Details.Conditions, string(c.ID)+": "+sanitize.Line(c.Headline))
@@ -85,7 +91,7 @@ func pagerDutyEventOf(m Message, key config.Secret) pagerDutyEvent {
 	return event
 }
 
-// dedupKey depends on no stored state, so that a service that has lost told-NAME.json
+// dedupKey of a first incident depends on no stored state, so that a service that has lost told-NAME.json
 // updates the open incident. A test has its own key and cannot resolve a real incident.
 func dedupKey(m Message) string {
 	kind := m.Kind
@@ -95,6 +101,9 @@ func dedupKey(m Message) string {
 	key := "migrator/" + m.Migration + "/" + string(kind)
 	if m.Incident != "" {
 		key += "/" + m.Incident
+	}
+	if m.outage != "" {
+		key += "/" + m.outage
 	}
 	if m.Test {
 		key += "/test"

@@ -213,3 +213,22 @@ func TestPagerDuty_MatchesThePublishedSchema(t *testing.T) {
 		t.Error("the schema accepts an invalid severity, so it checks nothing")
 	}
 }
+
+func TestPagerDuty_ANewOutagePagesWhileAnotherIsOpen(t *testing.T) {
+	api, dir := newEventsAPI(t), t.TempDir()
+	effect := with(status.BrokersUnavailable, status.CanaryCannotWrite, status.SafetyAlarm)
+	effect.Problems[0].Explains = []status.ConditionID{status.CanaryCannotWrite}
+	synctest.Test(t, func(t *testing.T) {
+		for _, s := range []status.Status{with(status.SafetyAlarm), with(status.SafetyAlarm, status.BrokersUnavailable), effect, with()} {
+			runNotifier(t, dir, s, 5*time.Minute, api.receiver)
+		}
+	})
+	const first, second = "migrator/payments/critical", "migrator/payments/critical/brokers-unavailable-1"
+	want := []string{"trigger " + first + " critical", "trigger " + second + " critical", "trigger " + second + " critical", "resolve " + first, "resolve " + second}
+	if !slices.Equal(api.log, want) {
+		t.Fatalf("got %q, want %q", api.log, want)
+	}
+	if !bytes.Contains(api.bodies[1], []byte("Critical: brokers-unavailable")) {
+		t.Errorf("the second page does not name its outage: %s", api.bodies[1])
+	}
+}

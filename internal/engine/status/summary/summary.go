@@ -3,7 +3,7 @@ package summary
 
 import (
 	"fmt"
-	"strings"
+	"slices"
 
 	"migrator/internal/engine/status"
 )
@@ -20,30 +20,24 @@ func Lines(s status.Status) (out []Line) {
 		}
 	}
 	line("Reason", t.Why)
-	lead, _ := s.Lead()
-	for _, changed := range lead.Diff {
-		line("Changed", changed)
-	}
-	if t.ToDo == "nothing" { // a command to pause would confuse here
-		line("Action", "none")
-	} else {
-		line("Action", t.ToDo)
-		// Each command has a line of its own, so that it can be pasted.
-		for _, c := range s.Commands() {
-			line("On host", c.Host)
-			line("Command", c.CLI)
-		}
-		if t.Skip != nil {
-			line(map[string]string{"skip": "To skip", "abandon": "Or"}[t.Skip.Verb], t.Skip.CLI)
-		}
-	}
 	for _, p := range s.OtherProblems() {
-		text := strings.TrimSpace(p.Headline + " " + s.OwnAction(p))
 		if p.Severity != status.SeverityNone && !p.Recovering {
-			text = string(p.Severity) + ": " + text
+			p.Headline = string(p.Severity) + ": " + p.Headline
 		}
-		line("Also", text)
+		line("Also", p.Headline)
 	}
+	for _, p := range s.Problems {
+		for _, changed := range p.Diff {
+			line("Changed", changed)
+		}
+	}
+	out = append(out, actionLines(s)...)
+	for _, p := range s.Problems {
+		if link := (Line{"Manual", "docs/" + p.Manual}); p.Manual != "" && !p.Recovering && !slices.Contains(out, link) {
+			out = append(out, link)
+		}
+	}
+	line("Armed", s.Armed)
 	for _, o := range s.Overrides {
 		line("Override", o.Gate+" "+o.Scope())
 	}
@@ -52,6 +46,36 @@ func Lines(s status.Status) (out []Line) {
 	}
 	line("Progress", Progress(s))
 	line("Revert", Revert(s.Revert))
+	return out
+}
+
+// actionLines gives each command a line of its own, so that it can be pasted.
+func actionLines(s status.Status) (out []Line) {
+	actions, commands := s.Actions(), s.Commands()
+	if len(actions) == 0 {
+		return []Line{{"Action", "none"}}
+	}
+	nextCommand := func() {
+		if commands[0].Host != "" {
+			out = append(out, Line{"On host", commands[0].Host})
+		}
+		out, commands = append(out, Line{"Command", commands[0].CLI}), commands[1:]
+	}
+	for i, r := range actions {
+		label := "Action"
+		if len(actions) > 1 {
+			label = fmt.Sprint("Action ", i+1)
+		}
+		if out = append(out, Line{label, r.Action}); r.Command != nil && slices.Index(commands, *r.Command) == 0 {
+			nextCommand()
+		}
+	}
+	for len(commands) > 0 {
+		nextCommand()
+	}
+	if skip := s.Story.Skip; skip != nil {
+		out = append(out, Line{map[string]string{"skip": "To skip", "abandon": "Or"}[skip.Verb], skip.CLI})
+	}
 	return out
 }
 

@@ -1,6 +1,7 @@
 package waves
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -73,6 +74,8 @@ func entriesOf(s status.Status, from time.Time) []Entry {
 	switch {
 	case s.RunStatus == status.Finished:
 		return nil
+	case s.Scheduled != nil && s.Pause == nil && s.Hold == nil: // a gate fails
+		out = append(out, Entry{Kind: ScheduledPlan, Plan: s.Scheduled.Plan, Start: cmp.Or(s.Scheduled.Start, new(time.Time)).UTC()})
 	case s.Plan == nil:
 	case s.Hold != nil && s.Hold.Until != nil:
 		out = append(out, Entry{Kind: ScheduledPlan, Plan: s.Plan.Name, Start: s.Hold.Until.UTC()})
@@ -97,7 +100,7 @@ func entriesOf(s status.Status, from time.Time) []Entry {
 // isOn lists an overnight window once, on the day on which it opens.
 func (e Entry) isOn(start time.Time, today bool) bool {
 	switch {
-	case e.Kind == RunningPlan:
+	case e.Start.IsZero():
 		return today
 	case e.Start.Before(start):
 		return e.End.After(start) && (today || e.End.Sub(e.Start) >= day)
@@ -121,6 +124,8 @@ func (e Entry) Hours(d Day) string {
 	switch {
 	case e.Kind == RunningPlan:
 		return "running"
+	case e.Start.IsZero():
+		return "when gates pass"
 	case e.Kind == ScheduledPlan:
 		return start
 	case !e.Start.After(d.Start) && !e.End.Before(d.Start.Add(day)):

@@ -1,0 +1,143 @@
+package status
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"migrator/internal/base/cmdline"
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+)
+
+// outageKind is why a node does not respond. Each kind has its own remedy, and the quickest and most
+// certain one comes first.
+type outageKind int
+
+const (
+	brokerExited outageKind = iota
+	controllerExited
+	fileChanged
+	startFailed
+	needsCorrection
+	foreignDisk
+	emptyDisk
+	processHangs
+	hostSilent
+	beingRestarted
+)
+
+func outageKindOf(in *Input, id int32) outageKind {
+	n, _ := in.Config.Node(id)
+	broker := n.Role == cluster.Broker
+	switch running, known := in.Snapshot.Running[id].Get(); {
+	case reviving(in, n.Node):
+		return beingRestarted
+	case !known:
+		return hostSilent
+	case running:
+		return processHangs
+	case broker && awaitsCorrection(in, id):
+		return needsCorrection
+	case broker && formattedForAnotherCluster(in, id):
+		return foreignDisk
+	case broker && emptied(in, id):
+		return emptyDisk
+	case dangerouslyEdited(in, id):
+		return fileChanged
+	case !broker:
+		return controllerExited
+	case stuck(in, n.Node) && in.State.Blocked.Gate == "":
+		return startFailed
+	default:
+		return brokerExited
+	}
+}
+
+// describeNodes examines every node, because the start that repairs one can destroy another.
+func describeNodes(in *Input, ids []int32) Problem {
+	byKind := map[outageKind][]int32{}
+	for _, id := range ids {
+		kind := outageKindOf(in, id)
+		byKind[kind] = append(byKind[kind], id)
+	}
+	kinds := slices.Sorted(maps.Keys(byKind))
+	p := describeOutageKind(in, kinds[0], byKind[kinds[0]])
+	causes, sameCause := []string{nodeList(*in, p.Nodes) + ": " + p.Cause}, true
+	for _, kind := range kinds[1:] {
+		other := describeOutageKind(in, kind, byKind[kind])
+		causes, sameCause = append(causes, nodeList(*in, other.Nodes)+": "+other.Cause), sameCause && other.Cause == p.Cause
+		if kind != beingRestarted {
+			p.then = append(append(p.then, other.remedy()), other.then...)
+		}
+	}
+	if !sameCause {
+		p.Cause = strings.Join(causes, "; ")
+	}
+	p.Nodes, p.Headline = ids, nodesAre(in, ids)+" down."
+	if len(byKind[processHangs])+len(byKind[hostSilent]) > 0 {
+		p.Headline = nodesAre(in, ids) + " unreachable."
+	}
+	return p
+}
+
+func describeOutageKind(in *Input, kind outageKind, ids []int32) Problem {
+	id, names := ids[0], nodeList(*in, ids)
+	p := Problem{causeID: "node-down", rank: urgent, Nodes: ids, revives: ids, Gates: []string{gates.NoOtherDown, gates.Inventory}, Cause: "the process is not running"}
+	if lines, ok := in.Snapshot.Lines[id].Get(); ok && len(lines.Fatal) > 0 {
+		p.Cause = "the process has exited, and its last fatal log line is “" + sanitize.Line(lines.Fatal[len(lines.Fatal)-1]) + "”"
+	}
+	switch kind {
+	case beingRestarted:
+		return Problem{rank: background, Transient: true, Nodes: ids, Cause: "the running plan starts " + names,
+			Action: "Wait for the plan to start " + names + ". The step blocks if that fails."}
+	case hostSilent: // its log cannot be read either
+		p.causeID, p.Cause = "node-silent", "neither Kafka nor the host responds: "+cmp.Or(in.Snapshot.Running[id].Cause(), in.Snapshot.API[id].Cause())
+		p.Action = "Check the host and network of " + names + "."
+	case processHangs:
+		p.causeID, p.Cause = "node-silent", "the process is running but does not respond: "+truncateReason(in.Snapshot.API[id].Cause())
+		return p.running("Check the network and the server log of "+names+": %s.", logsAct(in, id))
+	case needsCorrection:
+		p.Action = "Before you start " + names + ", check whether the service offers the plan adopt, which starts it with a corrected file."
+	case foreignDisk:
+		p.Action = "Do not start " + names + ", because a log directory has another cluster ID. Run preflight, and follow MIG306."
+	case emptyDisk:
+		return p.askingForReplacement(in, id)
+	case startFailed:
+		return p.running("Fix the cause that the server log of "+names+" shows: %s. `"+retryAct(in).CLI+"` then starts it.", logsAct(in, id))
+	case fileChanged:
+		p.then, p.revives = []Remedy{p.starting(in).remedy()}, nil
+		return p.restoringFiles(in)
+	case brokerExited, controllerExited:
+		return p.starting(in)
+	}
+	return p
+}
+
+// starting asks for the start of the problem's nodes.
+func (p Problem) starting(in *Input) Problem {
+	n, _ := in.Config.Node(p.Nodes[0])
+	p.Action = "Start " + nodeList(*in, p.Nodes) + " without changing " + humanize.Plural(len(p.Nodes), "its", "their") + " configuration."
+	switch {
+	case anyController(in, p.Nodes): // one that lost its log can form a second quorum when it is simply started
+		return p.running("Run %s and follow its advice: it says whether a start is safe, and what to fix first.", quorumAct(in))
+	case n.Access.IsPod():
+		pod := n.Access.Pod
+		p.Action = "If the pod of " + n.Name() + " stays in Init, start it with `" + n.Access.Typed(n.Commands.Start, cmdline.Join) + "`."
+		p.Command = &Act{Verb: "copy", Label: "Show why " + n.Name() + " exited", CLI: cmdline.Join(pod.Kubectl("logs", pod.Name, "-c", pod.Container, "--previous"))}
+		p.Action += " If its container keeps restarting, `" + p.Command.CLI + "` shows why."
+	case len(n.Commands.Start) > 0:
+		p.Command = &Act{Verb: "copy", Label: "Start " + n.Name(), CLI: cmdline.Join(n.Commands.Start), Host: n.Host}
+	}
+	return p
+}
+
+func formattedForAnotherCluster(in *Input, id int32) bool {
+	clusterID, known := in.Snapshot.ClusterID.Get()
+	dirs, _ := in.Snapshot.Meta[id].Get()
+	return known && slices.ContainsFunc(dirs, func(d facts.MetaProperties) bool { return d.ClusterID != "" && d.ClusterID != clusterID })
+}
