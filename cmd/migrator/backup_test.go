@@ -144,7 +144,7 @@ func TestARestoreShowsItsPlanAndWritesOnlyByDigest(t *testing.T) {
 		!strings.Contains(out, "change /config/topics/orders: it differs in retention.ms") || !strings.Contains(out, "1 would be created, 1 would be changed") {
 		t.Fatalf("exit %d, %d writes: %s%s", code, s.Writes(), out, errs)
 	}
-	if code, _, errs := say(t, append(args, "--digest", "0123")...); code != exitWaiting || s.Writes() != 0 || !strings.Contains(errs, "stale") {
+	if code, _, errs := say(t, append(args, "--digest", "01234567")...); code != exitWaiting || s.Writes() != 0 || !strings.Contains(errs, "does not match") {
 		t.Errorf("a stale digest: exit %d, %d writes, %s", code, s.Writes(), errs)
 	}
 	digest := regexp.MustCompile(`digest ([0-9a-f]{64})`).FindStringSubmatch(out)[1]

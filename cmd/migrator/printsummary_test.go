@@ -17,6 +17,7 @@ func TestStatusSummary_Format(t *testing.T) {
 	s := status.Status{Name: "payments", Phase: &phase, Revert: status.Revert{Availability: status.RevertAvailable}, Story: status.Story{State: status.StoryStopped, Since: &since,
 		Headline: "Broker 2 exited after it was started.", Why: "No space left on device\x1b[2J", ToDo: "Free the disk of broker 2, then:",
 		Act: &status.Act{CLI: "migrator retry payments"}, Progress: &status.Progress{Done: 1, Of: 3, Unit: "brokers"}},
+		Remedies: []status.Remedy{{Action: "Start broker 3."}},
 		Problems: []status.Problem{{Severity: status.SeverityWarning, Headline: "Broker 3 is down.", Action: "Start it."}}}
 	var out strings.Builder
 	if err := printStories(&out, []status.Status{s}, now); err != nil {
@@ -25,9 +26,10 @@ func TestStatusSummary_Format(t *testing.T) {
 	want := `payments  Blocked for 4 min
   Broker 2 exited after it was started.
   Reason:   No space left on device\x1b[2J
-  Action:   Free the disk of broker 2, then:
+  Also:     warning: Broker 3 is down.
+  Action 1: Free the disk of broker 2, then:
   Command:  migrator retry payments
-  Also:     warning: Broker 3 is down. Start it.
+  Action 2: Start broker 3.
   Progress: phase hybrid, 1 of 3 brokers done
   Revert:   Available
 `

@@ -140,6 +140,14 @@ func TestIncidents_RecordOnlyWhatWasObserved(t *testing.T) {
 				f.t.Errorf("want the block and the broker, got %q", got)
 			}
 		},
+		"a restart during a divergence": func(f *fork) {
+			momentFaults()["writes lost"](f.c, 0)
+			f.expect("the outage", status.Status.Critical)
+			f.restart()
+			if s := f.m.Status(); s.Revert.Availability != status.RevertUnsafe {
+				f.t.Errorf("the new service has forgotten it: %s", banner(s))
+			}
+		},
 		"a lost broker": func(f *fork) {
 			f.lose(4)
 			if s := f.expect("the end", func(s status.Status) bool { return len(s.Incidents) > 0 }); !s.Incidents[0].Waived {

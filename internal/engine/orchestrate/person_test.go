@@ -99,7 +99,7 @@ func TestAPersonsMistakeIsNamedAndHoldsEverything(t *testing.T) {
 		{"the file was forgotten", nil, "node 2 is running again, but the copy of its properties file is unchanged"},
 		{"one value is mistyped", wrong, `node 2 is running again, but the copy of its properties file differs from the planned file: controller.quorum.voters is "3001@controller1:9093,3002@controller2:9099,3003@controller3:9093" (planned: "3001@controller1:9093,3002@controller2:9093,3003@controller3:9093")`},
 		{"it went through a Windows tool", func(planned []byte) []byte { return bytes.ReplaceAll(planned, []byte("\n"), []byte("\r\n")) },
-			"node 2 is running again, but the copy of its properties file has the planned configs, but it was saved with Windows line ends: copy the file that `migrator node file` downloads instead of pasting its text"},
+			"node 2 is running again, but the copy of its properties file has the planned configs, but it was saved with Windows line ends: copy the file that `migrator node file simulated` downloads instead of pasting its text"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

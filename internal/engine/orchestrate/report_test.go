@@ -75,7 +75,7 @@ func TestReport_FollowsAMigrationWithIncidents(t *testing.T) {
 		p.Canary.Transactions, p.Canary.OffsetCommits = 0, 0
 		reportSays(t, p, "warning", "6 of 7 checks passed")
 		p.Canary.Transactions, p.Canary.OffsetCommits = 1, 1 // the simulated canary has no probes
-		reportSays(t, p, "good", "runs on KRaft. All checks passed.", "Broker restarts 6", "2 failed starts", "during incident 3", "3 · Critical", "alice cleared the block")
+		reportSays(t, p, "good", "runs on KRaft. All checks passed.", "Broker restarts 6", "2 failed starts", "during incident 2", "2 · Critical", "alice cleared the block")
 
 		overridden := p
 		overridden.Accepted = []evidence.Accepted{{Gate: gates.PreflightUse, Attempt: 1}}

@@ -3,11 +3,13 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/phases/schedule"
@@ -56,12 +58,15 @@ func describeApproval(run *record.Run) string {
 }
 
 func runOutlook(in *Input) string {
-	switch b := in.State.Blocked; {
+	b := in.State.Blocked
+	switch needsRetry := b != nil && !b.Automatic(); {
 	case in.Broken != "":
 		return "continues after a restart of the service"
+	case needsRetry && in.State.Paused:
+		return "continues after a retry and a resume"
 	case phases.Paused(in.State):
 		return "continues after a resume"
-	case b != nil && !b.Automatic():
+	case needsRetry:
 		return "continues after a retry"
 	case in.State.Paused:
 		return "stops after the current step"
@@ -90,16 +95,20 @@ func scheduledStart(s Status) string {
 }
 
 func withoutApproval(in *Input) string {
-	next, ok := phases.Offered(in.Course.Plans(), in.State, in.Judgement, in.Config.Soak(cluster.Load))
-	if !ok { // a failing gate keeps the phase from being complete
-		for _, p := range in.Course.Plans() {
-			if !ok && !p.OnDemand && p.To == pendingPhase(in.State) && !in.State.Did(p.Name) {
-				next, ok = p, true
-			}
-		}
+	plans := in.Course.Plans()
+	next, ok := phases.Offered(plans, in.State, in.Judgement, in.Config.Soak(cluster.Load))
+	pending := func(p catalog.Plan) bool {
+		return !p.OnDemand && p.To == pendingPhase(in.State) && !in.State.Did(p.Name)
 	}
-	if ok && phases.StartsUnattended(in.Config, in.State, plan.Plan{Of: next.Name, Phase: next.To}) {
+	if i := slices.IndexFunc(plans, pending); !ok && i >= 0 { // a failing gate keeps the phase from being complete
+		next, ok = plans[i], true
+	}
+	switch {
+	case !ok || !phases.StartsUnattended(in.Config, in.State, plan.Plan{Of: next.Name, Phase: next.To}):
+		return "No plan is approved."
+	case in.State.Paused:
+		return "The plan " + next.Name + " needs no approval, and starts after a resume."
+	default:
 		return "The plan " + next.Name + " needs no approval, and starts automatically."
 	}
-	return "No plan is approved."
 }

@@ -35,8 +35,8 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	if b.Automatic() && !b.AwaitsLock() {
 		p = p.finally("The block then ends automatically.")
 	}
-	if in.State.Finalizing() && revertOf(*in).Possible && !b.AwaitsLock() {
-		p = p.finally("Finalize then continues and cannot be undone, so decide on a revert before that.")
+	if continues := !b.AwaitsLock() && !in.State.Paused; continues && in.State.Finalizing() && revertOf(*in).Possible {
+		p = p.finally("Finalize then continues and cannot be undone. If you intend to revert, pause first.")
 	}
 	p.ID, p.Since, p.rank, p.Transient = StepBlocked, b.At, halting, false
 	// A block that is itself an alarm explains that alarm.

@@ -49,7 +49,7 @@ func findDualWriteStall(in *Input) ([]subject, bool) {
 		return when(true)
 	}
 	znode, ok := in.Snapshot.Migration.Get()
-	if outdated := in.Snapshot.Begun.Sub(in.Snapshot.Migration.Begun()) > noticeAfter; !ok || outdated { // an old read always looks stalled
+	if outdated := in.Snapshot.Log.Begun().Sub(in.Snapshot.Migration.Begun()) > raiseAfter/2; !ok || outdated { // an old read always looks stalled
 		return nil, false
 	}
 	log, _ := in.Snapshot.Log.Get()

@@ -3,8 +3,10 @@ package status
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/plan"
@@ -70,14 +72,16 @@ func activeStep(in *Input) (plan.Step, bool) {
 // drilling reports whether a drill has stopped one controller on purpose and will restart it.
 func drilling(in *Input) bool {
 	step, ok := activeStep(in)
-	if !ok || step.Kind != plan.DrillStep {
-		return false
-	}
+	return ok && step.Kind == plan.DrillStep && in.Now.Sub(drillBegun(in)) < 2*minSlowDuration
+}
+
+func drillBegun(in *Input) time.Time {
+	step, _ := in.State.OpenStep()
 	begun := in.State.Run.OpenedAt
 	for _, a := range step.Actions { // a retry may have repeated it
 		begun = phases.Latest(begun, in.State.Run.Actions[a.ID].Begun)
 	}
-	return in.Now.Sub(begun) < 2*minSlowDuration
+	return begun
 }
 
 // findBrokerOutage does not wait for partition metadata: with most brokers frozen it is
@@ -122,7 +126,7 @@ func onlyMigratorCutOff(in *Input) bool {
 
 func findDownNodes(in *Input) ([]subject, bool) {
 	controllers := unreachable(in, in.Inventory.Controllers)
-	if drilling(in) && len(controllers) == 1 && !slices.Contains(in.Monitor.failed, controllers[0]) {
+	if explainedByDrill(in, controllers) {
 		controllers = nil
 	}
 	var out []subject
@@ -130,6 +134,29 @@ func findDownNodes(in *Input) ([]subject, bool) {
 		out = append(out, subject{id: id})
 	}
 	return out, true
+}
+
+// drillExits are the controllers that have had no process during one drill, which stops only one.
+type drillExits struct {
+	begun time.Time
+	nodes []int32
+}
+
+func (d drillExits) observe(in *Input) drillExits {
+	if !drilling(in) {
+		return drillExits{}
+	}
+	if begun := drillBegun(in); !begun.Equal(d.begun) {
+		d = drillExits{begun: begun}
+	}
+	down := exited(in, unreachable(in, in.Inventory.Controllers))
+	return drillExits{d.begun, append(lists.Without(d.nodes, down), down...)}
+}
+
+// explainedByDrill reports whether the running drill is why these controllers do not respond.
+func explainedByDrill(in *Input, ids []int32) bool {
+	onlyOne := len(ids) == 1 && len(in.Monitor.drill.nodes) <= 1
+	return drilling(in) && onlyOne && !slices.Contains(in.Monitor.failed, ids[0])
 }
 
 // failedNodes have no process, or answer neither through Kafka nor through their host.

@@ -49,6 +49,15 @@ func waived(in *Input, was Problem, subjects map[subject]time.Time) bool {
 	}
 }
 
+// inheritsDivergence reports that the journal has such a condition open, and this service has not judged it yet.
+func inheritsDivergence(in *Input) bool {
+	return slices.ContainsFunc([]ConditionID{MetadataDiverged, DualWriteStopped}, func(id ConditionID) bool {
+		same := func(c record.Condition) bool { return c.ID == string(id) }
+		_, raised := in.Monitor.Raised(id)
+		return !raised && slices.ContainsFunc(in.State.Raised, same) && !slices.ContainsFunc(in.Ended, same)
+	})
+}
+
 // recentFor is how long an ended condition bears on an irreversible decision.
 const recentFor = 24 * time.Hour
 

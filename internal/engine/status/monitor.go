@@ -37,6 +37,7 @@ type Monitor struct {
 	plannedUntil time.Time
 	// failed are the nodes that have raised node-down, and have not responded since.
 	failed []int32
+	drill  drillExits
 }
 
 // track is the accumulated state of one detector.
@@ -61,6 +62,7 @@ func (m Monitor) Observe(in Input, memory gates.Memory) Monitor {
 		next.minISR = minISR
 	}
 	next.failed = slices.DeleteFunc(m.failedNodes(in.State), func(id int32) bool { return !silent(&in, id) || givenUp(&in, id) })
+	next.drill = m.drill.observe(&in)
 	in.Monitor = next
 	for i, d := range detectors() {
 		t := m.track(i)

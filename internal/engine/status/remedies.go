@@ -111,6 +111,9 @@ func (p Problem) replaces(in *Input, r Remedy) bool {
 
 // precedes reports whether the problem must be over before the action is taken.
 func (p Problem) precedes(in *Input, r Remedy) bool {
+	if r.Problem == SectionInterrupted && p.ID == ZooKeeperUnavailable {
+		return true // the handover takes place in ZooKeeper
+	}
 	return r.disrupts && p.forbidsStops(in) || slices.ContainsFunc(r.revives, func(id int32) bool { return p.forbidsStart(in, id) })
 }
 

@@ -96,6 +96,11 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 			return r
 		}
 	}
+	if expected && inheritsDivergence(in) {
+		r.Availability, r.Safe = RevertUnsafe, new(false)
+		r.Note = "ZooKeeper was missing metadata changes before the service restarted, and no recovery is confirmed yet"
+		return r
+	}
 	plannedElection := stepping && (step.Kind == plan.DrillStep || anyController(in, step.Batch)) && !slices.ContainsFunc(problems, Problem.mayHoldRevert)
 	if expected && r.needsQuorum(in) && len(in.Snapshot.Quorum) > 0 && !in.leader.Known() && !plannedElection {
 		r.Availability, r.Note = RevertOnHold, "it needs an active controller, and migrator sees none at the moment"

@@ -256,7 +256,7 @@ func judgeFlagGuard(l *look) {
 	if ids := FlagOnlyInFile(l.v.Snapshot, l.controllers()); len(ids) > 0 && len(ids) == len(l.problems) && state == cluster.StateMigration {
 		l.restart = &ids[0]
 		l.todo = advice{"If it becomes active, it finalizes the migration permanently. Its properties file has migration enabled.",
-			fmt.Sprintf("Restart %s %s, and no other controller.", humanize.Plural(len(ids), "controller", "controllers"), humanize.Numbers(ids))}
+			fmt.Sprintf("Restart %s %s%s, and no other controller.", humanize.Plural(len(ids), "controller", "controllers"), humanize.Numbers(ids), humanize.Plural(len(ids), "", " one at a time"))}
 	}
 	l.pass("%s migration enabled, both at runtime and in the properties file", humanize.Count(guarded, "controller has", "controllers have"))
 }
