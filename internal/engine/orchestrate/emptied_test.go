@@ -113,8 +113,8 @@ func TestEmptied_AHarmlessBrokerDoesNotHideTheLastInSyncReplica(t *testing.T) {
 		if err := turnBack(h.t.Context(), h.m, "simulated", cluster.Load); err != nil {
 			h.t.Fatal(err)
 		}
-		if lead, _ := h.m.Status().Lead(); lead.ID != "disk-empty" || !slices.Equal(lead.Nodes, []int32{2}) {
-			h.t.Errorf("the first problem is %+v", lead)
+		if first := h.m.Status().Actions()[0]; first.Problem != "disk-empty" || !strings.Contains(first.Action, "roker 2") {
+			h.t.Errorf("the first action is %+v", first)
 		}
 	})
 }

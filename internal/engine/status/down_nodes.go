@@ -25,6 +25,7 @@ const (
 	startFailed
 	needsCorrection
 	foreignDisk
+	emptyLastReplica
 	emptyDisk
 	processHangs
 	hostSilent
@@ -45,6 +46,8 @@ func outageKindOf(in *Input, id int32) outageKind {
 		return needsCorrection
 	case broker && formattedForAnotherCluster(in, id):
 		return foreignDisk
+	case broker && emptied(in, id) && gates.MayLead(in.Snapshot, id):
+		return emptyLastReplica
 	case broker && emptied(in, id):
 		return emptyDisk
 	case dangerouslyEdited(in, id):
@@ -105,7 +108,11 @@ func describeOutageKind(in *Input, kind outageKind, ids []int32) Problem {
 		p.Action = "Before you start " + names + ", check whether the service offers the plan adopt, which starts it with a corrected file."
 	case foreignDisk:
 		p.Action = "Do not start " + names + ", because a log directory has another cluster ID. Run preflight, and follow MIG306."
-	case emptyDisk:
+	case emptyLastReplica, emptyDisk: // each broker has its own command
+		p.revives = ids[:1]
+		for _, other := range ids[1:min(len(ids), namedAtOnce)] {
+			p.then = append(p.then, describeOutageKind(in, kind, []int32{other}).remedy())
+		}
 		return p.askingForReplacement(in, id)
 	case startFailed:
 		return p.running("Fix the cause that the server log of "+names+" shows: %s. `"+retryAct(in).CLI+"` then starts it.", logsAct(in, id))

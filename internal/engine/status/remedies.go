@@ -68,7 +68,8 @@ func remediesOf(in *Input, problems []Problem) []Remedy {
 		}
 		visited[i] = true
 		for _, r := range problems[i].remedies {
-			if slices.ContainsFunc(problems, func(other Problem) bool { return other.replaces(in, r) }) {
+			if better := slices.IndexFunc(problems, func(other Problem) bool { return other.replaces(in, r) }); better >= 0 {
+				visit(better)
 				continue
 			}
 			for j, other := range problems {
