@@ -57,8 +57,8 @@ func (b *budget) takePrefix(text, separator string) string {
 	return prefix.String()
 }
 
-// newBanner spends the words on the first action, the other problems, the later actions and the
-// cause, in that order.
+// newBanner spends the words on the first action, the other problems, the cause and the later
+// actions, in that order. A long cause gets what is left.
 func newBanner(s status.Status) Banner {
 	actions := s.Actions()
 	out, left := Banner{Later: actions, Next: 1, Numbered: len(actions) > 1}, budget(bannerWords-frameWords)
@@ -83,16 +83,16 @@ func newBanner(s status.Status) Banner {
 			out.Also = append(out.Also, p.Headline)
 		}
 	}
-	for more := out.Next > 1; more; {
-		more = showAction()
-	}
 	if len(actions) == 0 {
 		left.take(calm(s))
 	}
-	switch {
-	case left.take(s.Story.Why):
+	if left.take(s.Story.Why) {
 		out.Cause = s.Story.Why
-	case left > minCauseWords:
+	}
+	for more := out.Next > 1; more; {
+		more = showAction()
+	}
+	if out.Cause != s.Story.Why && left > minCauseWords {
 		out.Cause = strings.TrimRight(left.takePrefix(s.Story.Why, " "), " ,;:.") + "..."
 	}
 	if left.take(strings.Repeat("Reminder: ", len(s.Reminders)) + strings.Join(s.Reminders, " ")) {

@@ -190,7 +190,7 @@ func commandLines(s status.Status, c Commands, later []status.Remedy) []status.A
 		}
 	}
 	add(c.CanPause && len(s.Problems) == 0, c.Pause)
-	add(c.CanResume, c.Resume)
+	add(c.CanResume && s.Story.Problem == "", c.Resume)
 	add(c.CanRetry && s.Story.Problem == "", c.Retry)
 	add(c.CanAdvance && s.Story.Problem == "", cmdline.For(s.Name, "migrator advance").String())
 	add(c.CanWithdraw, cmdline.For(s.Name, "migrator migration withdraw").String())

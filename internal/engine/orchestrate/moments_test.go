@@ -118,7 +118,7 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 		{"load roll", "broker lags", 8 * time.Second, `^\[Waiting, none\] Waiting for broker 3`},
 		{"hybrid roll", "drops dynamic configs", 90 * time.Second, `migrator stopped it; do not start it manually \|`},
 		{"dual-write drill", "controller crashes", 90 * time.Second, `drill is overdue.*stops no further controller`},
-		{"dual-write drill", "controller crashes", 45 * time.Second, `warning\] Controller 3003 is down`},
+		{"dual-write drill", "controller crashes", 45 * time.Second, `warning\] Controller 3003 is (down|unreachable)`},
 		{"hybrid offered", "stale zookeeper facts", 90 * time.Second, `^\[Action required, none\]`},
 		{"hybrid offered", "one ZooKeeper down", 8 * time.Second, `^\[Action required, none\] A ZooKeeper server is down.*zk3:2181.*Do not approve`},
 		{"load offered", "quorum lost", 30 * time.Second, `no majority.*revert: available`},

@@ -89,6 +89,9 @@ func underWay(in *Input, v gates.Judged) bool {
 	case plan.Roll:
 		_, _, slow := checkSlowStep(*in, step)
 		info, _ := gates.Describe(v.Gate)
+		if v.Gate == gates.SettingsInForce && v.Result == gates.Fail { // the broker may be deleting records
+			slow = in.Now.Sub(v.Since) >= noticeAfter
+		}
 		return !slow && !(info.Permanent && v.Result == gates.Fail)
 	default: // the effects of an action take a while to show
 		acting := slices.ContainsFunc(in.State.Work(step), func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].OK })
@@ -148,7 +151,6 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 		return p.running("This takes a few seconds after an election. If it lasts, look for a migration fault with %s.", logsAct(in, leader.ID))
 	case gate == gates.NoControllerFault:
 		p.Cause = strings.TrimSuffix(p.Cause, ".") + ". A fault can make a controller resign, so the active one may keep changing; " + withoutQuorum(in)
-		p.Action += " Then fix what the exception names."
 		if v, _ := in.Judgement.Verdict(gate); len(v.Nodes) > 0 {
 			p.Nodes, p.Command = v.Nodes, logsAct(in, v.Nodes[0])
 		}

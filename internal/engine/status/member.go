@@ -115,7 +115,7 @@ func (p Problem) askingForReplacement(in *Input, id int32) Problem {
 	}
 	if in.reverts() { // the node commands are rejected
 		if p.Action = checkVolumes + " If a disk was replaced, " + uncapitalize(joinManually(id)); gates.MayLead(in.Snapshot, id) {
-			p.Action = gates.EmptyDiskAction(in.Snapshot, id)
+			p.Action = checkVolumes + " " + gates.EmptyDiskAction(in.Snapshot, id)
 		}
 		return p
 	}

@@ -115,7 +115,7 @@ func (l *look) faultRemedy(controller int32, line string) string {
 const failoverAdvice = "Then check that every controller is running, has caught up and has zookeeper.metadata.migration.enable=true. " +
 	"Only if so, restart the active controller, so that its successor writes the missing changes."
 
-const faultAdvice = "Read that controller's server log from this line on; the exception shows what failed. Do not restart any node in the meantime, because the next active controller may fail in the same way."
+const faultAdvice = "Find the exception in that controller's server log, and fix its cause. Do not restart any node: the next controller may fail too."
 
 // maxRemedies limits the commands in one message. The next fault reports the next ones.
 const maxRemedies = 3
