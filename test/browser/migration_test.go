@@ -22,9 +22,9 @@ func approvePlansUntil(t *testing.T, tab context.Context, s *testService, done f
 		if evalJS[bool](t, tab, `document.querySelector("a.button[href^='/leave']") !== null`) {
 			do(t, tab, chromedp.Click(`a.button[href^='/leave']`), chromedp.WaitVisible(`input[name=confirm]`),
 				chromedp.SendKeys(`input[name=confirm]`, name))
-			submit(t, tab, `form.approve button`)
+			submit(t, tab, `form.approve button:not(.copy)`)
 		} else if evalJS[bool](t, tab, `document.querySelector("form.approve button") !== null`) {
-			submit(t, tab, `form.approve button`)
+			submit(t, tab, `form.approve button:not(.copy)`)
 		}
 		select {
 		case <-timeout:
@@ -43,7 +43,7 @@ func revertToInitial(t *testing.T, tab context.Context, s *testService) {
 		do(t, tab, chromedp.Navigate(s.url("/back?name="+name+"&to=initial")))
 		if evalJS[bool](t, tab, `document.querySelector("input[name=confirm]") !== null`) {
 			do(t, tab, chromedp.SendKeys(`input[name=confirm]`, name))
-			submit(t, tab, `form.approve button`)
+			submit(t, tab, `form.approve button:not(.copy)`)
 		}
 		select {
 		case <-timeout:
