@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 )
 
@@ -93,7 +94,7 @@ func newBanner(s status.Status) Banner {
 		more = showAction()
 	}
 	if out.Cause != s.Story.Why && left > minCauseWords {
-		out.Cause = strings.TrimRight(left.takePrefix(s.Story.Why, " "), " ,;:.") + "..."
+		out.Cause = sanitize.Truncate(s.Story.Why, len(strings.TrimRight(left.takePrefix(s.Story.Why, " "), " ,;:."))) // never within a command
 	}
 	if left.take(strings.Repeat("Reminder: ", len(s.Reminders)) + strings.Join(s.Reminders, " ")) {
 		out.Reminders = s.Reminders
