@@ -91,7 +91,7 @@ groups:
   - name: quorum
     tier: area
     suites: [quorum, quorum-matrix]
-    covers: [internal/quorum/..., internal/engine/recoveryrun, internal/engine/execute/quorum*, internal/engine/execute/start_guard.go, internal/engine/observe/quorum.go, internal/kafka/kafkaadmin, internal/kafka/kraftlog/..., cmd/migrator/quorum*]
+    covers: [internal/quorum/..., internal/engine/diagnosis, internal/engine/recoveryrun, internal/engine/execute/quorum*, internal/engine/execute/start_guard.go, internal/engine/observe/quorum.go, internal/kafka/kafkaadmin, internal/kafka/kraftlog/..., cmd/migrator/quorum*]
 
   - name: logins
     tier: area
