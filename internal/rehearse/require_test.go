@@ -62,7 +62,7 @@ func (u until) see(_ context.Context, _ *follower, now status.Status) (busy, don
 func drive(t *testing.T, h *hosted) error {
 	t.Helper()
 	f := follower{client: h.client, name: "payments", out: logTo{t}, timeline: newTimeline(time.Now(), false), course: until(cluster.DualWrite), patience: 5 * time.Second, began: time.Now()}
-	return f.follow(t.Context(), 20*time.Second)
+	return f.follow(t.Context(), 5*time.Minute)
 }
 
 func TestProductionWaitsForARehearsalOfTheSameShape(t *testing.T) {

@@ -2,11 +2,8 @@ package lab_test
 
 import (
 	"fmt"
-	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -14,7 +11,7 @@ import (
 	"migrator/internal/remote"
 )
 
-// counters are a broker's requests by API key, or its CPU ticks by thread name.
+// counters are a broker's CPU ticks by thread name.
 type counters map[string]float64
 
 // since returns the changes divided by a number, such as the seconds between both readings.
@@ -34,27 +31,6 @@ func brokerPID(t *testing.T, c *lab.Cluster, id int32) string {
 		t.Fatal(err)
 	}
 	return p.PID
-}
-
-// requestCounts uses JMX, because the request log would print each Metadata response.
-func requestCounts(t *testing.T, pids map[int32]string) map[string]counters {
-	args := slices.AppendSeq([]string{"-XX:TieredStopAtLevel=1", "testdata/RequestCounts.java"}, maps.Values(pids))
-	output, err := exec.CommandContext(t.Context(), "java", args...).CombinedOutput()
-	if err != nil {
-		t.Errorf("cannot count the requests: %v\n%s", err, output)
-	}
-	byPID := map[string]counters{}
-	for _, pid := range pids {
-		byPID[pid] = counters{}
-		for line := range strings.Lines(string(output)) {
-			var name string
-			var count float64
-			if _, err := fmt.Sscanf(line, pid+" %s %g", &name, &count); err == nil {
-				byPID[pid][name] += count
-			}
-		}
-	}
-	return byPID
 }
 
 const allThreads, compilerThreads = "all", "JIT"

@@ -28,7 +28,7 @@ const (
 // productionJVM has the compiler and the collector of Kafka's start script. The lab's own options
 // favor a fast start, and nearly triple the cost of a Metadata response.
 var productionJVM = []string{"-XX:TieredStopAtLevel=4", "-XX:-UseSerialGC", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:InitiatingHeapOccupancyPercent=35", "-Xms2g",
-	"-XX:-UseDynamicNumberOfCompilerThreads", "-Djava.rmi.server.hostname=127.0.0.1"} // for cpuTicks and requestCounts
+	"-XX:-UseDynamicNumberOfCompilerThreads"} // for cpuTicks
 
 // migrator polls most while it waits for a batch. Here that batch never finishes its start, and
 // registrations without a process take its place, so that its partitions need no replicas.
@@ -36,7 +36,9 @@ func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{Brokers: 6, BrokersPerRack: 2, Heap: "2g", JVM: productionJVM})
-	op := newOperatorOf(t, c, "payments", c.MigrationsYAML(lab.YAMLOptions{Name: "payments", StepTimeout: "1h"})+"    roll: {batch: rack, first: rack}\n")
+	// The manual advises this maximum age for large clusters. The default caps the poll interval at 9 s.
+	yaml := strings.Replace(c.MigrationsYAML(lab.YAMLOptions{Name: "payments", StepTimeout: "1h"}), "gates: {", "gates: {max_fact_age: 30s, ", 1)
+	op := newOperatorOf(t, c, "payments", yaml+"    roll: {batch: rack, first: rack}\n")
 	admin := adminOf(t, c)
 	op.until("the offsets topic is created while all brokers are real", time.Minute, func() bool {
 		return admin.FindGroupCoordinators(t.Context(), "group-0").Error() == nil
@@ -152,7 +154,7 @@ func (op *operator) measureLoad(c *lab.Cluster, standIns []int32, partitions int
 		op.warmUp(id, partitions)
 	}
 	measureServers(op.t, c, pids, 20*time.Second)         // the brokers compile and collect after the set-up
-	with := measureServers(op.t, c, pids, 63*time.Second) // seven polls at the larger size
+	with := measureServers(op.t, c, pids, 64*time.Second) // four polls at the larger size
 	if s := op.status(); !waits(s) || s.Applications.Unknown != "" {
 		op.t.Fatalf("the service no longer waits for the batch and reads the offsets: %+v, %+v", s.Story, s.Applications)
 	}
@@ -167,8 +169,7 @@ func (op *operator) measureLoad(c *lab.Cluster, standIns []int32, partitions int
 		more := func(threads string) float64 { return with.cpu[id][threads] - without.cpu[id][threads] }
 		lasting := more(allThreads) - more(compilerThreads) // these brokers are only minutes old
 		op.t.Logf("figure: %d partitions: broker %d needs %.1f%% more of a core, or %.1f%% with JIT compilation", partitions, id, lasting, more(allThreads))
-		op.t.Logf("requests a minute: %s\nwithout the service: %s\npercent of a core by thread: %s\nwithout the service: %s",
-			formatRates(with.requests[id]), formatRates(without.requests[id]), formatRates(with.cpu[id]), formatRates(without.cpu[id]))
+		op.t.Logf("percent of a core by thread: %s\nwithout the service: %s", formatRates(with.cpu[id]), formatRates(without.cpu[id]))
 		if lasting > cpuBudget {
 			op.t.Errorf("the budget is %d%% of a core", cpuBudget)
 		}
@@ -199,13 +200,12 @@ func (op *operator) warmUp(id int32, partitions int) {
 // serverLoad is what the servers did during one span.
 type serverLoad struct {
 	zooKeeper float64            // requests a second
-	requests  map[int32]counters // a minute
 	cpu       map[int32]counters // percent of a core
 }
 
 func measureServers(t *testing.T, c *lab.Cluster, pids map[int32]string, span time.Duration) serverLoad {
-	load := serverLoad{requests: map[int32]counters{}, cpu: map[int32]counters{}}
-	before, begun, packets := requestCounts(t, pids), time.Now(), zooKeeperRequestCount(t, c)
+	load := serverLoad{cpu: map[int32]counters{}}
+	packets := zooKeeperRequestCount(t, c)
 	for id, pid := range pids {
 		load.cpu[id] = cpuTicks(t, pid)
 	}
@@ -214,9 +214,5 @@ func measureServers(t *testing.T, c *lab.Cluster, pids map[int32]string, span ti
 		load.cpu[id] = cpuTicks(t, pid).since(load.cpu[id], span.Seconds())
 	}
 	load.zooKeeper = float64(zooKeeperRequestCount(t, c)-packets) / span.Seconds()
-	after := requestCounts(t, pids) // outside the span, because JMX costs CPU
-	for id, pid := range pids {
-		load.requests[id] = after[pid].since(before[pid], time.Since(begun).Minutes())
-	}
 	return load
 }
