@@ -8,6 +8,7 @@ import (
 	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/record"
 )
 
 // An alert is an entry whose end is reported too. A migration has at most one alert of
@@ -133,6 +134,13 @@ func (e *entry) resolution(s status.Status) event {
 	what := map[Kind]string{Critical: "critical alert", Warning: "warning", Stopped: "block"}[e.Kind]
 	n := event{kind: Resolved, headline: "Resolved: " + e.Headline, action: "No action needed.",
 		reason: fmt.Sprintf("The %s began at %s and had cleared by %s.", what, e.Since.UTC().Format(layout), e.Ended.UTC().Format(layout))}
+	waived := func(c record.Condition) bool {
+		return c.Waived && !c.Until.Before(e.Since) && slices.Contains(e.Conditions, status.ConditionID(c.ID))
+	}
+	if i := slices.IndexFunc(s.Incidents, waived); i >= 0 {
+		n.headline = "No longer tracked: " + s.Incidents[i].Headline
+		n.reason = fmt.Sprintf("The %s began at %s. No recovery was observed: an operator accepted the problem, or it no longer applies to the migration.", what, e.Since.UTC().Format(layout))
+	}
 	if len(s.Problems) > 0 {
 		n.action = remedyText(s, s.Problems[0])
 	} else if s.Story.State == status.StoryStopped || s.Story.State == status.StoryYourTurn {

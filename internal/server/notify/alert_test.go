@@ -13,6 +13,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/record"
 )
 
 var pagerDuty = config.Receiver{Name: "pd", Kind: config.PagerDuty}
@@ -289,6 +290,17 @@ func TestClusterPage(t *testing.T) {
 	} {
 		if got := clusterPage(base, "payments"); got != want {
 			t.Errorf("%s: got %s, want %s", base, got, want)
+		}
+	}
+}
+
+func TestAlert_ClaimsNoRecoveryForAnAcceptedProblem(t *testing.T) {
+	for until, want := range map[time.Duration]string{time.Minute: "resolved No longer tracked: Two are down.", -time.Hour: "resolved Resolved: "} {
+		after := with()
+		after.Incidents = []record.Condition{{ID: string(status.BrokersUnavailable), Headline: "Two are down.", Waived: true, Until: noon.Add(until)}}
+		got := newTimeline(t, t.TempDir(), pagerDuty).play(with(status.BrokersUnavailable), time.Minute).play(after, time.Minute).got["pd"]
+		if len(got) != 2 || !strings.Contains(got[1], want) {
+			t.Errorf("accepted %s after the alert began: got %q, want %q", until, got, want)
 		}
 	}
 }
