@@ -12,9 +12,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"migrator/internal/config"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/preflight/privileges"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -65,7 +68,7 @@ func (s secured) admin(t *testing.T, c *lab.Cluster) *kadm.Client {
 func (s secured) rules() []*kadm.ACLBuilder {
 	out := usersRights(s.names)
 	for _, us := range append(s.alsoUs, s.names("migrator")) {
-		out = append(out, ourRights(us)...)
+		out = append(out, ourRights(us, s.yaml.Software...)...)
 	}
 	return out
 }
@@ -119,14 +122,25 @@ func describeTopics(principal string) *kadm.ACLBuilder {
 	return kadm.NewACLs().Topics("*").Allow(principal).AllowHosts().ResourcePatternType(kadm.ACLPatternLiteral).Operations(kadm.OpDescribe)
 }
 
-// ourRights are all that docs/secured.md asks for migrator.
-func ourRights(principal string) []*kadm.ACLBuilder {
-	return []*kadm.ACLBuilder{
-		kadm.NewACLs().Clusters().Allow(principal).AllowHosts().Operations(kadm.OpDescribe, kadm.OpDescribeConfigs, kadm.OpAlter, kadm.OpAlterConfigs),
-		kadm.NewACLs().Topics("*").Allow(principal).AllowHosts().ResourcePatternType(kadm.ACLPatternLiteral).Operations(kadm.OpDescribe, kadm.OpDescribeConfigs),
-		kadm.NewACLs().Topics("__migrator_canary").Allow(principal).AllowHosts().ResourcePatternType(kadm.ACLPatternLiteral).
-			Operations(kadm.OpCreate, kadm.OpDelete, kadm.OpWrite, kadm.OpRead, kadm.OpAlterConfigs),
+// ourRights are the ACLs that a migration with this software requires, without the optional ones.
+func ourRights(principal string, software ...lab.Jars) (out []*kadm.ACLBuilder) {
+	var node config.Node
+	for _, jars := range software {
+		node.Software = append(node.Software, config.Software{Version: jars.Version})
 	}
+	for _, a := range privileges.ACLs("__migrator_canary") {
+		if !a.RequiredBy(config.Migration{Nodes: []config.Node{node}}) {
+			continue
+		}
+		operation, _ := kmsg.ParseACLOperation(a.Operation) // creating an unknown one fails
+		acl := kadm.NewACLs().Allow(principal).AllowHosts().ResourcePatternType(kadm.ACLPatternLiteral).Operations(operation)
+		if a.Resource == privileges.Cluster {
+			out = append(out, acl.Clusters())
+		} else {
+			out = append(out, acl.Topics(a.Name))
+		}
+	}
+	return out
 }
 
 // byCertificate is the principal of a certificate as Kafka builds it.

@@ -23,8 +23,11 @@ func processCommands(c config.Commands) []Command {
 	return []Command{{"format", c.Format}, {"start", c.Start}, {"stop", c.Stop}, {"running", c.Running}, {"kill", c.Kill}, {"enable", c.Enable}, {"disable", c.Disable}}
 }
 
-// CommandsOf returns the commands that migrations.yaml configures for a node.
+// CommandsOf returns the commands that migrator may run on a node.
 func CommandsOf(n config.Node) []Command {
+	if n.Role == cluster.Broker {
+		n.Commands.Kill = nil // only controllers are ever killed
+	}
 	all := processCommands(n.Commands)
 	for _, s := range n.Software {
 		all = append(all, Command{"install of software " + s.Version, s.Install}, Command{"back of software " + s.Version, s.Back})

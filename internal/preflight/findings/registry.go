@@ -75,7 +75,7 @@ func table() []row {
 		// in a migration that was started by hand
 		uncorrectedConfigs, anonymousSuperUsers, singleController, newSingleController,
 		// on a journey
-		missingSoftware, unprovenSoftware, sharedSoftware, oldFormats, differentOn4, ensembleTooOld, dataInSoftware,
+		missingSoftware, unprovenSoftware, sharedSoftware, oldFormats, differentOn4, ensembleTooOld, dataInSoftware, unusableRetireCommand,
 		failingStarts, laterJava, uncheckedStarts, insecureRelease, defectiveRelease, unknownRelease, changesOf4, droppedByBridge, changedByBridge,
 	}
 	slices.SortFunc(rows, func(a, b row) int { return cmp.Compare(a.Code, b.Code) })

@@ -198,6 +198,7 @@ func remedies() map[string]string {
 		"MIG403": "Identify the client (monitoring, rebalancing, scripts), because it gets no current data after the migration. Then waive this finding.",
 		"MIG470": gates.MoveOffsets + " " + gates.AfterMovingOffsets,
 		"MIG472": gates.MoveOffsets,
+		"MIG473": "Allow the user in zookeeper.retire.access to run the command without a password, or remove zookeeper.retire.stop and stop ZooKeeper yourself.",
 		"MIG404": "Check whether the tool is still in use, and what it will use after the migration.",
 		"MIG405": "Upgrade the servers one at a time, or accept that Kafka does not test this combination of versions.",
 		"MIG406": "Check whether a member is missing from the list.",

@@ -7,7 +7,9 @@ import (
 	"strings"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/config"
 	"migrator/internal/phases/gates"
+	"migrator/internal/preflight/privileges"
 )
 
 // right is an operation on a resource that this program needs.
@@ -19,23 +21,16 @@ type right struct {
 
 // rights are all that it needs of brokers. Of controllers it needs more, which
 // no ACL can give before the copy (MIG336).
-func rights(canary string) []right {
-	const all = "*"
-	return []right{
-		{"Cluster", "kafka-cluster", "Describe", "needed to read log directories, reassignments and the quorum state"},
-		{"Cluster", "kafka-cluster", "DescribeConfigs", "needed to read the brokers' effective configs"},
-		{"Cluster", "kafka-cluster", "Alter", "needed to elect the preferred leaders after a rolling restart"},
-		{"Topic", all, "Describe", "needed to see every partition; Kafka silently omits unauthorized topics"},
-		{"Topic", all, "DescribeConfigs", "needed to read min.insync.replicas of every topic"},
-		{"Topic", canary, "Create", "needed to create the canary topic"},
-		{"Topic", canary, "Write", "needed to produce the canary records"},
-		{"Topic", canary, "Read", "needed to read the canary records back"},
-		{"Topic", canary, "AlterConfigs", "needed for the metadata writes that show that a controller is active"},
-		{"Topic", canary, "Delete", "needed to delete the canary topic at the end"},
+func rights(m config.Migration) (out []right) {
+	for _, a := range privileges.ACLs(m.Canary.Topic, m.Gates.CriticalGroups...) {
+		if a.RequiredBy(m) {
+			out = append(out, right{a.Resource, a.Name, a.Operation, "needed to " + a.Purpose})
+		}
 	}
+	return out
 }
 
-var missingRights = row{Row{Code: "MIG337", Severity: Block, Kind: gates.Availability, Title: "migrator is missing a Kafka permission.",
+var missingRights = row{Row{Code: "MIG337", Severity: Block, Kind: gates.Availability, UntilFinalized: true, Title: "migrator is missing a Kafka permission.",
 	Why: "A step would stall at the first request that is denied.", Reference: "Kafka 3.9 documentation, authorization and ACLs"}, checkMissingRights}
 
 // checkMissingRights judges the stored rules as AclAuthorizer and StandardAuthorizer do.
@@ -55,14 +50,32 @@ func checkMissingRights(l *look) {
 	}
 	rules := l.storedRules()
 	open := f.allowsWithoutACL()
-	for _, r := range rights(l.s.Migration.Canary.Topic) {
+	for _, r := range rights(l.s.Migration) {
 		where := fmt.Sprintf("%s %s", strings.ToLower(r.kind), r.name)
-		if !rules.allow(us, r, open) {
+		if !rules.allow(us, r, open) && !rules.allowSomeGroups(us, r) {
 			l.found(where, fmt.Sprintf("%s is not allowed to %s (%s)", us, r.operation, r.what), l.grantRemedy(rules, us, r))
 		} else if closed := l.closedTopics(rules, us, r, open); len(closed) > 0 {
 			l.found(where, fmt.Sprintf("%s is not allowed to %s %s, which have their own ACLs (%s)", us, r.operation, some(closed), r.what), grantOnTopics(us, r, closed))
 		}
 	}
+}
+
+// allowSomeGroups accepts narrower ACLs for a prefix of groups, because ZooKeeper does not list the
+// groups that exist. The gate critical-applications reports any that remain hidden.
+func (s stored) allowSomeGroups(principal string, r right) bool {
+	prefix, isPrefix := strings.CutSuffix(r.name, "*")
+	if r.kind != privileges.Group || !isPrefix {
+		return false
+	}
+	for key := range s {
+		for _, pattern := range []string{":literal:", ":prefixed:"} {
+			rest, matches := strings.CutPrefix(key, r.kind+pattern+prefix)
+			if r.name = prefix + rest; matches && s.allow(principal, r, false) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (f propertiesFile) allowsWithoutACL() bool {
@@ -111,8 +124,13 @@ func (s stored) special(topic string) bool {
 // command is what gives the right.
 func (r right) command(us string, topics ...string) string {
 	command := cmdline.New("kafka-acls.sh --bootstrap-server HOST:PORT --command-config ADMIN.properties --add --allow-principal '%v' --operation %v", us, r.operation)
-	if r.kind != "Topic" {
+	switch prefix, isPrefix := strings.CutSuffix(r.name, "*"); {
+	case r.kind == privileges.Cluster:
 		return command.With("--cluster").String()
+	case r.kind == privileges.Group && isPrefix && prefix != "":
+		return command.With("--group '%v' --resource-pattern-type prefixed", prefix).String()
+	case r.kind == privileges.Group:
+		return command.With("--group '%v'", r.name).String()
 	}
 	for _, topic := range topics {
 		command = command.With("--topic '%v'", topic)

@@ -35,6 +35,9 @@ type Survey struct {
 	// Starts is whether each node would start with a version of its `software`.
 	Starts map[int32]map[string]facts.Fact[facts.StartCheck]
 
+	// RetireCommands are the obstacles to zookeeper.retire.stop, by server address.
+	RetireCommands map[string]facts.Fact[[]Unusable]
+
 	// Logins was read only if the controllers are running before the metadata migration.
 	Logins facts.Fact[map[int32]facts.LoginCheck]
 

@@ -57,6 +57,7 @@ func nodes(ctx context.Context, m config.Migration, s *findings.Survey, seen cha
 	entrypoints(ctx, s, memory, now)
 	readings(ctx, s, memory, now)
 	startChecks(ctx, s, memory, now)
+	retireCommands(ctx, s, memory, now)
 	trusts(ctx, s, seen, memory)
 }
 
