@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/limit"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 	"migrator/internal/server/client"
@@ -194,7 +195,7 @@ func askFor(cmd *cobra.Command, word, question string) error {
 // promptLine prompts for one line, which must be accepted.
 func promptLine(cmd *cobra.Command, question string, accepts func(line string) bool) error {
 	fmt.Fprint(cmd.ErrOrStderr(), question)
-	line, err := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
+	line, err := bufio.NewReader(limit.Answer.Reader(cmd.InOrStdin())).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		return fmt.Errorf("read the response: %w", err)
 	}

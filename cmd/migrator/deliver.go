@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/configgen"
 	"migrator/internal/remote"
 	"migrator/internal/remote/deliver"
@@ -34,7 +34,7 @@ step of a runbook (migrator plan --runbook), while the service is down.`,
 				return usagef("--node %d: %s has no such node with `deliver` or Kubernetes access", id, m.Name)
 			}
 			change := deliver.Change{Migration: m.Name, ClusterID: clusterID}
-			if change.After, err = os.ReadFile(file); err != nil {
+			if change.After, err = limit.ConfigFile.ReadFile(file); err != nil {
 				return usagef("--file: %v", err)
 			}
 			if err := checkFileOf(id, change.After); err != nil {

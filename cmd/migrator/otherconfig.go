@@ -6,20 +6,21 @@ import (
 	"io"
 	"os"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/base/sanitize"
 )
 
 // warnOfOtherConfig reports that commands in this directory and the service read different
 // configurations. It stays silent if it cannot read both, as on another host.
 func warnOfOtherConfig(w io.Writer, local, service string) {
-	ours, err := os.ReadFile(local)
+	ours, err := limit.ConfigFile.ReadFile(local)
 	if err != nil {
 		return
 	}
 	if info, err := os.Stat(service); err != nil || !info.Mode().IsRegular() {
 		return
 	}
-	theirs, err := os.ReadFile(service)
+	theirs, err := limit.ConfigFile.ReadFile(service)
 	if err != nil || bytes.Equal(ours, theirs) {
 		return
 	}

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+
+	"migrator/internal/base/limit"
 )
 
 // configTemplate is the placeholder migrations.yaml that the packages install. It contains only
@@ -21,7 +23,7 @@ func writeFilled(path string, data []byte) error {
 	if !errors.Is(err, fs.ErrExist) {
 		return err
 	}
-	if existing, readErr := os.ReadFile(path); readErr != nil || !bytes.Equal(existing, configTemplate) {
+	if existing, readErr := limit.ConfigFile.ReadFile(path); readErr != nil || !bytes.Equal(existing, configTemplate) {
 		return err
 	}
 	return os.WriteFile(path, data, 0o644)

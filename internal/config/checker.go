@@ -9,6 +9,7 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -16,19 +17,20 @@ import (
 type checker struct {
 	unreadSoftware bool // an entry of software of this migration has a fault
 
-	file     string // its path, where it is one of several
-	doc      ast.Node
-	problems []Problem
-	warnings []Problem
-	secrets  []PlacedSecret
-	spoilt   []string            // parts that could not be read: nothing more is missed there
-	open     map[int]bool        // lines that migrator init left to a person
-	sizes    map[string]int      // of the lists, by path
-	judged   string              // the path of the node that is judged
-	owners   map[string]string   // of the faults in *_defaults: the node that met them first
-	nodesAt  map[string][]string // by a migration's path: those of its nodes, in their order
-	ranges   []string            // paths of entries that stand for several nodes
-	missing  []string            // paths of required keys without a value
+	file      string // its path, where it is one of several
+	doc       ast.Node
+	problems  []Problem
+	warnings  []Problem
+	secrets   []PlacedSecret
+	spoilt    []string            // parts that could not be read: nothing more is missed there
+	open      map[int]bool        // lines that migrator init left to a person
+	sizes     map[string]int      // of the lists, by path
+	judged    string              // the path of the node that is judged
+	owners    map[string]string   // of the faults in *_defaults: the node that met them first
+	nodesAt   map[string][]string // by a migration's path: those of its nodes, in their order
+	ranges    []string            // paths of entries that stand for several nodes
+	nodeCount int                 // of all migrations, with ranges expanded
+	missing   []string            // paths of required keys without a value
 }
 
 func (c *checker) add(path, format string, args ...any) {
@@ -64,8 +66,11 @@ func (c *checker) isSpoilt(path string) bool {
 
 // once takes a problem once; a fault in *_defaults is met for every node.
 func (c *checker) once(list *[]Problem, p Problem) {
-	if c.isSpoilt(p.Path) {
+	if limit.Errors.Check(len(*list)) != nil || c.isSpoilt(p.Path) {
 		return
+	}
+	if err := limit.Errors.Check(len(*list) + 1); err != nil {
+		p.Path, p.Message = "", "the file "+err.Error()+", so the rest is not reported"
 	}
 	if strings.Contains(p.Path, "_defaults.") && c.judged != "" {
 		key := p.Path

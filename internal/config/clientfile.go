@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/base/textfile"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/jaas"
@@ -34,7 +35,7 @@ func openClientFile(path, prefix string) (*clientFile, error) {
 	if !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s is not a file", path)
 	}
-	data, err := os.ReadFile(path)
+	data, err := limit.ConfigFile.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}

@@ -11,12 +11,16 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/base/textfile"
 )
 
 // Krb5Conf is a krb5.conf with its includes. The Kerberos library's own parser
 // rejects, or panics on, the default files of current distributions.
-type Krb5Conf struct{ settings []Krb5Setting }
+type Krb5Conf struct {
+	settings    []Krb5Setting
+	files, size int // read so far
+}
 
 // Krb5Setting is one assignment of a krb5.conf. Its Values are empty if the key is not set.
 type Krb5Setting struct {
@@ -50,21 +54,29 @@ const maxIncludeDepth = 5
 
 func (c *Krb5Conf) read(file string, depth int) error {
 	if depth > maxIncludeDepth {
-		return fmt.Errorf("%s: the includes are nested too deeply", file)
+		return fmt.Errorf("%s: the includes are nested too deeply (the limit is %d levels)", file, maxIncludeDepth)
 	}
 	switch info, err := os.Stat(file); {
 	case err != nil:
 		return err
-	case !info.Mode().IsRegular() || info.Size() > maxFileBytes: // a pipe would block
-		return fmt.Errorf("%s is not a regular file of at most %d bytes", file, maxFileBytes)
+	case !info.Mode().IsRegular(): // a pipe would block
+		return fmt.Errorf("%s is not a regular file", file)
 	}
-	data, err := os.ReadFile(file)
+	data, err := limit.ConfigFile.ReadFile(file)
 	if err != nil {
 		return err
+	}
+	c.files, c.size = c.files+1, c.size+len(data)
+	if err := cmp.Or(limit.Includes.Check(c.files), limit.ConfigFile.Check(c.size)); err != nil {
+		return fmt.Errorf("%s: %w", file, err)
 	}
 	var section, previous string
 	var blocks []string
 	for i, line := range strings.Split(string(textfile.Normalize(data)), "\n") {
+		block := strings.Join(blocks, " ")
+		if err := cmp.Or(limit.Depth.Check(len(blocks)), limit.KeyPath.Check(len(block))); err != nil {
+			return fmt.Errorf("%s:%d: %w", file, i, err)
+		}
 		line = strings.TrimSpace(line)
 		key, value, assigns := strings.Cut(line, "=")
 		key, value = strings.TrimSpace(key), strings.TrimSpace(value)
@@ -85,7 +97,7 @@ func (c *Krb5Conf) read(file string, depth int) error {
 		case assigns:
 			previous = key
 			if values := valueWords(value); len(values) > 0 {
-				c.settings = append(c.settings, Krb5Setting{key, values, file, i + 1, section, strings.Join(blocks, " ")})
+				c.settings = append(c.settings, Krb5Setting{key, values, file, i + 1, section, block})
 			}
 		}
 	}

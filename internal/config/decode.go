@@ -8,6 +8,8 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
+
+	"migrator/internal/base/limit"
 )
 
 // reader decodes a YAML syntax tree into the raw types and continues after errors. The library's
@@ -20,20 +22,26 @@ type reader struct {
 	remaining int                         // node budget, because nested aliases can expand exponentially
 }
 
-const maxValues = 1 << 18
-
 // read decodes the document into raw, which must point to a raw type.
 func (c *checker) read(raw any) {
-	r := &reader{c: c, root: reflect.TypeOf(raw), anchors: map[string]ast.Node{}, aliases: map[*ast.AliasNode]ast.Node{}, remaining: maxValues}
+	r := &reader{c: c, root: reflect.TypeOf(raw), anchors: map[string]ast.Node{}, aliases: map[*ast.AliasNode]ast.Node{}, remaining: int(limit.Expanded.Max)}
 	if r.root == reflect.TypeFor[*rawFile]() {
 		c.doc = wrapSingleMigration(c.doc)
 	}
 	r.indexAliases(c.doc)
 	r.decodeValue("", c.doc, reflect.ValueOf(raw).Elem())
-	if r.remaining <= 0 {
-		c.add("", "YAML aliases expand this file beyond the size limit: write the repeated parts out")
+	switch {
+	case r.tooManyErrors():
+		last := c.problems[len(c.problems)-1]
+		c.addAt(place{last.Line, last.Column}, "", "the file %v, so the rest was not checked", limit.ExceededError{Limit: limit.KeyErrors})
+		c.doc = nil
+	case r.remaining <= 0:
+		c.add("", "the file %v: write the repeated parts out", limit.ExceededError{Limit: limit.Expanded})
+		c.doc = nil
 	}
 }
+
+func (r *reader) tooManyErrors() bool { return limit.KeyErrors.Check(len(r.c.problems)) != nil }
 
 // indexAliases records the target of each alias. An anchor is registered only after its value has
 // been visited, which prevents cycles.
@@ -59,7 +67,7 @@ func (r *reader) indexAliases(node ast.Node) {
 
 func (r *reader) decodeValue(at string, node ast.Node, to reflect.Value) {
 	node = r.resolve(at, node)
-	if r.remaining--; r.remaining <= 0 || node == nil || node.Type() == ast.NullType {
+	if r.remaining--; r.remaining <= 0 || r.tooManyErrors() || node == nil || node.Type() == ast.NullType {
 		return
 	}
 	if to.Kind() == reflect.Pointer {
@@ -129,6 +137,9 @@ func (r *reader) mergeEntries(at string, node ast.Node, keys []field) []*ast.Map
 	seen := map[string]*ast.MappingValueNode{}
 	var out []*ast.MappingValueNode
 	for i, entry := range entries(node) {
+		if r.remaining--; r.remaining <= 0 || r.tooManyErrors() {
+			break
+		}
 		if entry.Key.IsMergeKey() || !r.checkKey(at, entries(node)[:i], entry, keys) {
 			continue
 		}
@@ -148,6 +159,7 @@ func (r *reader) freeEntries(node ast.Node) []*ast.MappingValueNode {
 	own := slices.DeleteFunc(slices.Clone(entries(node)), func(e *ast.MappingValueNode) bool {
 		return e.Key.IsMergeKey() || strings.HasPrefix(keyOf(e), "x-")
 	})
+	r.remaining -= len(entries(node))
 	return r.appendMerged("", node, own, r.freeEntries)
 }
 
@@ -159,6 +171,10 @@ func (r *reader) appendMerged(at string, node ast.Node, out []*ast.MappingValueN
 			from = append(from, entry.Value)
 		}
 	}
+	taken := map[string]bool{}
+	for _, entry := range out {
+		taken[keyOf(entry)] = true
+	}
 	for len(from) > 0 && r.remaining > 0 {
 		r.remaining--
 		source := r.resolve(at, from[0])
@@ -168,8 +184,8 @@ func (r *reader) appendMerged(at string, node ast.Node, out []*ast.MappingValueN
 			continue
 		}
 		for _, entry := range read(source) {
-			if !slices.ContainsFunc(out, func(e *ast.MappingValueNode) bool { return keyOf(e) == keyOf(entry) }) {
-				out = append(out, entry)
+			if !taken[keyOf(entry)] {
+				out, taken[keyOf(entry)] = append(out, entry), true
 			}
 		}
 	}

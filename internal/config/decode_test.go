@@ -156,7 +156,7 @@ func TestParse_LimitsAliasExpansion(t *testing.T) {
 		text += "x-" + string(c) + ": &" + string(c) + " [" + strings.Repeat("*"+string(c-1)+", ", 8) + "x]\n"
 	}
 	_, err := config.Parse("f", []byte(text+"migrations: [{name: *j}]\n"))
-	if err == nil || !strings.Contains(err.Error(), "aliases expand this file beyond") {
+	if err == nil || !strings.Contains(err.Error(), "524288 values for expanded YAML aliases") {
 		t.Errorf("got %v", err)
 	}
 }

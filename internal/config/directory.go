@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"migrator/internal/base/limit"
 )
 
 // loadFolder loads all YAML files in a directory as one configuration, in name order. Typically
@@ -17,10 +19,15 @@ func loadFolder(dir string) (File, error) {
 	}
 	var parts []configFile
 	users := map[string]bool{} // the users file may be in the same directory
+	size := 0
 	for _, file := range files {
 		data, err := readBounded(file)
 		if err != nil {
 			return File{}, err
+		}
+		size += len(data)
+		if err := limit.ConfigDirectory.Check(size); err != nil {
+			return File{}, &Problems{Path: dir, List: []Problem{{Line: 1, Column: 1, Message: err.Error()}}}
 		}
 		p := readConfigFile(file, data)
 		parts, users[filepath.Clean(p.raw.Service.Users.value)] = append(parts, p), true
@@ -48,11 +55,8 @@ func yamlFiles(dir string) ([]string, error) {
 		if ext := filepath.Ext(path); ext != ".yaml" && ext != ".yml" || strings.HasPrefix(e.Name(), ".") {
 			continue
 		}
-		info, err := os.Stat(path) // follows the symlinks of a mounted ConfigMap
-		if err != nil {
-			return nil, err
-		}
-		if !info.IsDir() {
+		// Stat follows the symlinks of a mounted ConfigMap. A broken one fails when it is read.
+		if info, err := os.Stat(path); err != nil || !info.IsDir() {
 			out = append(out, path)
 		}
 	}

@@ -2,19 +2,17 @@ package config
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
-	"io"
 	"os"
 	"reflect"
 	"unicode/utf8"
 
 	"github.com/goccy/go-yaml/ast"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/base/textfile"
 )
-
-// maxFileBytes bounds migrations.yaml; a hundred clusters fit into a tenth of it.
-const maxFileBytes = 1 << 20
 
 // Load reads and judges a migrations.yaml, or a folder of them. Faults of a file
 // come as *Problems, a file that cannot be read as the system's error.
@@ -30,14 +28,12 @@ func Load(path string) (File, error) {
 }
 
 func readBounded(path string) ([]byte, error) {
-	f, err := os.Open(path)
+	data, err := limit.ConfigFile.ReadFile(path)
+	if exceeded, ok := errors.AsType[limit.ExceededError](err); ok {
+		return nil, &Problems{Path: path, List: []Problem{{Line: 1, Column: 1, Message: exceeded.Error()}}}
+	}
 	if err != nil {
 		return nil, fmt.Errorf("read configuration: %w", err)
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxFileBytes+1))
-	if err != nil {
-		return nil, fmt.Errorf("read configuration %s: %w", path, err)
 	}
 	return data, nil
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/zkread/zkconnect"
 )
@@ -18,9 +19,9 @@ type configFile struct {
 // readConfigFile decodes data. file is its path if the configuration has several files.
 func readConfigFile(file string, data []byte) configFile {
 	var p configFile
-	if len(data) > maxFileBytes {
+	if err := limit.ConfigFile.Check(len(data)); err != nil {
 		p.c = &checker{}
-		p.c.addAt(place{1, 1}, "", "larger than %d bytes", maxFileBytes)
+		p.c.addAt(place{1, 1}, "", "%v", err)
 	} else {
 		p.c = decode(data, &p.raw, "the file is empty: it needs a `migrations` list")
 	}
@@ -100,6 +101,10 @@ func (f *File) readFiles(parts []configFile) []locatedMigration {
 		}
 		for i, m := range p.raw.Migrations {
 			at := fmt.Sprintf("migrations[%d]", i)
+			if err := limit.Clusters.Check(len(all) + 1); err != nil {
+				p.c.add(at, "%v", err)
+				return nil
+			}
 			all = append(all, locatedMigration{Migration: p.c.migration(at, m), c: p.c, at: at})
 		}
 	}
@@ -117,12 +122,12 @@ func (f *File) readFiles(parts []configFile) []locatedMigration {
 // checkDuplicateMigrations rejects migrations that share a name or a ZooKeeper tree.
 func checkDuplicateMigrations(all []locatedMigration) {
 	for i, m := range all {
+		a, errA := zkconnect.Parse(m.ZooKeeper.Connect)
 		for _, other := range all[:i] {
 			first := other.pathFrom(m, other.at)
 			if m.Name != "" && m.Name == other.Name {
 				m.c.add(m.at+".name", "%q is already the name of %s", m.Name, first)
 			}
-			a, errA := zkconnect.Parse(m.ZooKeeper.Connect)
 			b, errB := zkconnect.Parse(other.ZooKeeper.Connect)
 			if errA == nil && errB == nil && a.Overlaps(b) {
 				m.c.add(m.at+".zookeeper.connect", "the same ZooKeeper ensemble and chroot as %s: a cluster can have only one migration", first)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/limit"
 )
 
 // maxRange limits the number of nodes in one entry, so that a typo such as 1-600000 cannot exhaust
@@ -34,6 +35,11 @@ func (c *checker) nodesOf(at string, entries []rawNode) (out []expandedNode, com
 	complete = true
 	for i, raw := range entries {
 		nodes := c.expandRange(fmt.Sprintf("%s[%d]", at, i), raw)
+		c.nodeCount += len(nodes)
+		if err := limit.Nodes.Check(c.nodeCount); err != nil {
+			c.add(at, "%v", err)
+			return nil, false
+		}
 		complete = complete && len(nodes) > 0
 		out = append(out, nodes...)
 	}

@@ -49,9 +49,11 @@ func findField(keys []field, key string) (field, bool) {
 	return keys[i], true
 }
 
+var separators = strings.NewReplacer("_", "", "-", "", " ", "", ".", "")
+
 // folded normalizes a key for comparison by lowercasing it and removing separators.
 func folded(word string) string {
-	return strings.NewReplacer("_", "", "-", "", " ", "", ".", "").Replace(strings.ToLower(word))
+	return separators.Replace(strings.ToLower(word))
 }
 
 // keyOf returns an entry's key without quotes.

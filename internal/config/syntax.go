@@ -8,13 +8,14 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
 
 	"migrator/internal/config/yamlhint"
 )
 
-// maxRepairs bounds how often a text is repaired and parsed again.
-const maxRepairs = 40
+// These bound how often a text is repaired and parsed again, and the bytes of all attempts.
+const maxRepairs, maxReparsed = 40, 4 << 20
 
 // parse returns the syntax tree, or nil after it has recorded the first syntax error.
 // Each repair that was needed becomes a warning.
@@ -26,17 +27,21 @@ func (c *checker) parse(data []byte, raw reflect.Type) *ast.File {
 	if hint, changed := yamlhint.NormalizeSpaces(lines); changed {
 		warn(hint)
 	}
-	tree, problem := parse(lines)
-	for repairs := 0; problem.Line != 0 && repairs < maxRepairs; repairs++ {
+	tree, problem, tooLarge := parse(lines)
+	for repairs := 0; problem.Line != 0 && !tooLarge && repairs < min(maxRepairs, maxReparsed/(len(data)+1)); repairs++ {
 		hint, repaired := yamlhint.Repair(lines, problem.Line)
 		if !repaired {
 			break
 		}
 		warn(hint)
-		tree, problem = parse(lines)
+		tree, problem, tooLarge = parse(lines)
 	}
 	if problem.Line == 0 {
 		return tree
+	}
+	if tooLarge {
+		c.problems = append(c.problems, problem)
+		return nil
 	}
 	isKey := func(key string) bool { return len(findParents(folded(key), "", raw)) > 0 }
 	if hint, found := yamlhint.Explain(lines, problem.Line, isKey); found {
@@ -50,17 +55,21 @@ func (c *checker) parse(data []byte, raw reflect.Type) *ast.File {
 
 // parse parses lines as YAML. The library panics on some malformed tags, so a panic is converted to
 // a problem to keep a bad file from crashing the service. problem.Line is 0 on success.
-func parse(lines []string) (tree *ast.File, problem Problem) {
+func parse(lines []string) (tree *ast.File, problem Problem, tooLarge bool) {
 	defer func() {
 		if caught := recover(); caught != nil {
 			problem = Problem{Line: 1, Column: 1, Message: "invalid YAML: check for stray ! tags and unclosed quotes"}
 		}
 	}()
-	tree, err := parser.ParseBytes([]byte(strings.Join(lines, "\n")), 0, parser.AllowDuplicateMapKey())
-	if err != nil {
-		return nil, yamlProblem(err)
+	tokens := lexer.Tokenize(strings.Join(lines, "\n"))
+	if at, err := checkTokens(tokens); err != nil {
+		return nil, Problem{Line: max(1, at.Position.Line), Column: at.Position.Column, Message: err.Error()}, true
 	}
-	return tree, Problem{}
+	tree, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
+	if err != nil {
+		return nil, yamlProblem(err), false
+	}
+	return tree, Problem{}, false
 }
 
 var quotedWord = regexp.MustCompile(`(?s) "[^"]{2,}.*`)

@@ -72,7 +72,8 @@ func body(lines []DiffLine) string {
 }
 
 func diffLines(before, after *Document, changes []Change) []DiffLine {
-	old, now := display(before, nil), display(after, before)
+	known := secretsIn(before, after)
+	old, now := display(before, nil, known), display(after, before, known)
 	u, err := udiff.ToUnifiedDiff("", "", old, udiff.Lines(old, now), diffContext)
 	if err != nil {
 		return []DiffLine{{Kind: DiffHunk, Text: "no diff: " + err.Error()}}

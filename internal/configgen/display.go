@@ -1,6 +1,7 @@
 package configgen
 
 import (
+	"bytes"
 	"slices"
 	"strings"
 
@@ -10,20 +11,32 @@ import (
 // display is the file as it may be shown: physical lines stay, secrets are
 // redacted, line ends become \n and Latin-1 becomes UTF-8. Against an older
 // document a secret with another value says that it changed.
-func display(d, older *Document) string {
+func display(d, older *Document, known *Secrets) string {
 	hidden := hide(d, older)
 	var b strings.Builder
 	at := 0
 	for _, e := range d.entries {
-		b.WriteString(outside(string(d.raw[at:e.span.start])))
+		b.WriteString(outside(string(d.raw[at:e.span.start]), known))
 		text := hidden(e)
 		b.WriteString(string(d.raw[e.span.start:e.span.valueStart]))
 		b.WriteString(text)
 		b.WriteString(string(d.raw[e.span.valueEnd:e.span.end]))
 		at = e.span.end
 	}
-	b.WriteString(outside(string(d.raw[at:])))
+	b.WriteString(outside(string(d.raw[at:]), known))
 	return printable(b.String())
+}
+
+// secretsIn returns the secrets that the comments of some files may quote. A diff depends only on
+// its files, and not on what else the process has read, because a quorum plan's digest covers it.
+func secretsIn(files ...*Document) *Secrets {
+	known := &Secrets{}
+	if slices.ContainsFunc(files, func(d *Document) bool { return bytes.ContainsAny(d.raw, "#!") }) {
+		for _, d := range files {
+			known.AddFile(d.raw)
+		}
+	}
+	return known
 }
 
 // hide answers how an entry's raw value is shown.
@@ -81,26 +94,29 @@ func cover(raw, word, continued string) string {
 
 // outside redacts secrets in comments: a setting that somebody commented out,
 // with its continuation lines, which often follow as comments too.
-func outside(text string) string {
+func outside(text string, known *Secrets) string {
 	var b strings.Builder
-	open := false
+	open, inPEM := false, false
 	for _, line := range splitLines(text) {
 		content := strings.TrimRight(line, "\r\n")
 		body := strings.TrimLeft(content, "#! \t\f")
 		mark := content[:len(content)-len(body)]
 		switch {
 		case body == "" || !strings.ContainsAny(mark, "#!"):
-			open = false
+			open, inPEM = false, false
 			b.WriteString(line)
 			continue
-		case open:
+		case open, inPEM:
 			b.WriteString(mark + redactedText)
 		case commentedSecret(body):
-			b.WriteString(mark + keyPart(body) + redactedText)
+			b.WriteString(mark + known.Hide(keyPart(body)) + redactedText)
+		case strings.Contains(body, "=") && secretFrom(body) >= 0:
+			b.WriteString(mark + known.Hide(body[:secretFrom(body)]) + redactedText)
 		default:
-			b.WriteString(line)
+			b.WriteString(mark + known.Hide(body) + line[len(content):])
 			continue
 		}
+		inPEM = (inPEM || strings.Contains(body, "-----BEGIN")) && !strings.Contains(body, "-----END")
 		open = strings.HasSuffix(content, `\`)
 		b.WriteString(line[len(content):])
 	}
@@ -115,7 +131,7 @@ func commentedSecret(body string) bool {
 		word = body[:at]
 	}
 	assigned := strings.HasPrefix(strings.TrimLeft(body[len(word):], " \t\f"), "=")
-	return secretShape(body) || Secret(word) && (assigned || strings.Contains(word, "."))
+	return secretShape(body) || secretName(word) && (assigned || strings.Contains(word, "."))
 }
 
 // keyPart keeps the key of a covered setting, so that a reader knows which.

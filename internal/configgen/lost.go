@@ -22,8 +22,9 @@ func LostEdit(was, edited, next []byte) (added, back []string, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	there := strings.Split(display(after, nil), "\n")
-	still := strings.Split(display(now, before), "\n")
+	known := secretsIn(before, now)
+	there := strings.Split(display(after, nil, known), "\n")
+	still := strings.Split(display(now, before, known), "\n")
 	for _, l := range diffLines(before, now, nil) {
 		secret := strings.Contains(l.Text, "[redacted")
 		switch {

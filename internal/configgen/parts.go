@@ -12,10 +12,11 @@ func Parts(file []byte) ([]Part, error) {
 	if err != nil {
 		return nil, err
 	}
+	known := secretsIn(doc)
 	var parts []Part
 	text, at := "", 0
 	for _, e := range doc.entries {
-		text += RedactText(string(file[at:e.span.start])) // comments
+		text += RedactText(known.Hide(string(file[at:e.span.start]))) // comments
 		at = e.span.end
 		if Redact(e.Key, e.Value) == e.Value {
 			text += string(file[e.span.start:at])
@@ -24,5 +25,5 @@ func Parts(file []byte) ([]Part, error) {
 		parts = append(parts, Part{Text: text + string(file[e.span.start:e.span.valueStart])}, Part{SecretKey: e.Key})
 		text = string(file[e.span.valueEnd:at])
 	}
-	return append(parts, Part{Text: text + RedactText(string(file[at:]))}), nil
+	return append(parts, Part{Text: text + RedactText(known.Hide(string(file[at:])))}), nil
 }

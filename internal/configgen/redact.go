@@ -13,7 +13,7 @@ const redactedText, redactedChange = Redacted, "[redacted, changed]"
 // Redact returns the value as it may be shown: secrets, by key or by the shape
 // of the value, become [redacted].
 func Redact(key, value string) string {
-	if value != "" && (Secret(key) || secretShape(value)) {
+	if value != "" && (secretName(key) || secretShape(value)) {
 		return redactedText
 	}
 	return value
@@ -58,6 +58,10 @@ func LooksSecret(argument string) bool {
 	return assigned && strings.TrimSpace(value) != "" && !strings.ContainsAny(key, "/ ") && surelySecret(key) && !strings.HasPrefix(value, "/")
 }
 
+// secretName also knows user_NAME, the JAAS option for the password of a PLAIN or DIGEST user.
+// It becomes a key of the file when the line before it is commented out.
+func secretName(name string) bool { return strings.HasPrefix(name, "user_") || Secret(name) }
+
 // secretShape knows secrets by their looks, whatever the key is called.
 func secretShape(value string) bool {
 	v := strings.ToLower(value)
@@ -71,20 +75,21 @@ func secretShape(value string) bool {
 			return true
 		}
 	}
-	return bearer.MatchString(v) || urlWithPassword(v)
+	return plainUser.MatchString(value) || bearer.MatchString(v) || urlWithPassword(v)
 }
 
 var (
-	jsonPair = regexp.MustCompile(`"([^"\\]{1,100})\\?"\s*:\s*\S`) // also within quotes of its own
-	textPair = regexp.MustCompile(`(?:^|[\s,;&?#!])-*([A-Za-z][\w.-]*)\s*(?:=|:\s)\s*[^\s/]`)
-	bearer   = regexp.MustCompile(`\bbearer\s+[\w.~+/-]{16,}|\bauthorization\s*:`)
+	jsonPair  = regexp.MustCompile(`"([^"\\]{1,100})\\?"\s*:\s*\S`) // also within quotes of its own
+	textPair  = regexp.MustCompile(`(?:^|[\s,;&?#!])-*([A-Za-z][\w.@-]*)\s*(?:=|:\s)\s*[^\s/]`)
+	plainUser = regexp.MustCompile(`user_[^\s=]+\s*=\s*\\?["']`)
+	bearer    = regexp.MustCompile(`\bbearer\s+[\w.~+/-]{16,}|\bauthorization\s*:`)
 )
 
 // secretFrom is where the value of the first secret key of a line begins; -1
 // when there is none. The name of a file is no secret.
 func secretFrom(line string) int {
 	for _, at := range textPair.FindAllStringSubmatchIndex(line, -1) {
-		if Secret(line[at[2]:at[3]]) {
+		if secretName(line[at[2]:at[3]]) {
 			return at[1] - 1
 		}
 	}

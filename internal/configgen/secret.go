@@ -9,17 +9,25 @@ import (
 // doubt it says yes: Kafka's own keys are known, those of plug-ins and agents are not.
 func Secret(key string) bool { return surelySecret(key) || soundsSecret(key) }
 
+var keySeparators = strings.NewReplacer(".", "", "_", "", "-", "")
+
 // soundsSecret knows the names that others give to secrets: datadog.api_key,
 // authToken, db.pwd. What a key says about one, such as its age, is none.
 func soundsSecret(key string) bool {
 	key = strings.ToLower(key)
 	last := key[strings.LastIndexAny(key, "._-")+1:]
-	if slices.Contains([]string{"ms", "seconds", "class", "type", "location", "file", "path", "url", "algorithm", "length", "iterations", "enable", "enabled", "name", "topic"}, last) {
+	if describesSecret(key) {
 		return false
 	}
-	joined := strings.NewReplacer(".", "", "_", "", "-", "").Replace(key)
+	joined := keySeparators.Replace(key)
 	return last == "pass" || strings.HasSuffix(joined, "key") || slices.ContainsFunc([]string{"token", "pwd", "apikey", "accesskey", "connectionstring"},
 		func(word string) bool { return strings.Contains(joined, word) })
+}
+
+// describesSecret reports whether a key ends with an attribute, such as a class or a path.
+func describesSecret(key string) bool {
+	return slices.Contains([]string{"ms", "seconds", "class", "type", "location", "file", "path", "url", "algorithm", "length", "iterations", "enable", "enabled", "name", "topic"},
+		strings.ToLower(key[strings.LastIndexAny(key, "._-")+1:]))
 }
 
 // surelySecret knows Kafka's own, and words that mean nothing else. A key of

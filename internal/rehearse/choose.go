@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/atomicfile"
+	"migrator/internal/base/limit"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/server/service"
@@ -111,7 +112,7 @@ func (o *Existing) onlyOurs() error {
 
 func readReport(path string) (Report, error) {
 	var r Report
-	data, err := os.ReadFile(path)
+	data, err := limit.EvidenceFile.ReadFile(path)
 	if err != nil {
 		return r, err
 	}

@@ -5,10 +5,14 @@ import (
 	"fmt"
 	"os/exec"
 	"strings"
+
+	"migrator/internal/base/limit"
 )
 
 // ErrTooLarge is a file above the bound of a whole read.
-var ErrTooLarge = errors.New("the file exceeds the size limit")
+var ErrTooLarge = errors.New("it exceeds the size limit")
+
+func tooLarge(size int64) error { return fmt.Errorf("%w of %s", ErrTooLarge, limit.Limit{Max: size}) }
 
 // ErrNotRegular is a path that is no regular file.
 var ErrNotRegular = errors.New("not a regular file")

@@ -8,10 +8,10 @@ import (
 
 // Feed runs a read-only command with the given standard input and returns its output, regardless of
 // the exit code. Unlike Run, it does not let the command finish when ctx is canceled. A Wrapper's
-// prefix must forward standard input, as it must for file operations.
+// prefix must forward standard input, as it must for file operations. The output is not redacted.
 func Feed(ctx context.Context, node Node, argv []string, input []byte) (string, error) {
 	res, err := Pipe(ctx, node, argv, input, MaxOutput)
-	return res.Stdout, err
+	return res.Output(), err
 }
 
 // Pipe is Feed with the exit code and standard error, and with up to limit bytes of output.

@@ -20,8 +20,12 @@ func TestFeed_PassesStandardInput(t *testing.T) {
 		"wrapper": NewWrapper([]string{"env", "--"}, redact),
 	} {
 		got, err := Feed(t.Context(), node, []string{"sh", "-c", "cat; echo end; exit 1"}, []byte("a hunter2\nb\n"))
-		if err != nil || got != "a [redacted]\nb\nend\n" {
+		if err != nil || got != "a hunter2\nb\nend\n" {
 			t.Errorf("%s: %q, %v", name, got, err)
+		}
+		res, err := Pipe(t.Context(), node, []string{"sh", "-c", "cat; printf hunter2 >&2"}, []byte("hunter2"), MaxOutput)
+		if err != nil || res.Stdout != "[redacted]" || res.Stderr != "[redacted]" || res.ErrOutput() != "hunter2" {
+			t.Errorf("%s: %+v, %v", name, res, err)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 		if _, err := Feed(ctx, node, []string{"sleep", "60"}, nil); !errors.Is(err, context.DeadlineExceeded) {

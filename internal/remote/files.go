@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io/fs"
 	"time"
+
+	"migrator/internal/config/secrets"
 )
 
 // files are the primitives that the four operations on files are made of. One
@@ -128,17 +130,18 @@ func readWhole(ctx context.Context, on files, path string, e entry) ([]byte, err
 	case !e.mode.IsRegular():
 		return nil, ErrNotRegular
 	case e.size > MaxFile:
-		return nil, fmt.Errorf("%d bytes: %w", e.size, ErrTooLarge)
+		return nil, fmt.Errorf("%d bytes: %w", e.size, tooLarge(MaxFile))
 	}
 	data, err := on.section(ctx, path, 0, MaxFile+1)
 	switch {
 	case err != nil:
 		return nil, err
 	case len(data) > MaxFile:
-		return nil, ErrTooLarge
+		return nil, tooLarge(MaxFile)
 	case int64(len(data)) < e.size:
 		return nil, fmt.Errorf("%d bytes of %d: %w", len(data), e.size, errShort)
 	}
+	secrets.Learn(data)
 	return data, nil
 }
 

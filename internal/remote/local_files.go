@@ -111,7 +111,7 @@ func allNames(dir *os.File) ([]string, error) {
 			return nil, err
 		}
 	}
-	return nil, fmt.Errorf("directory %s has too many files: %w", dir.Name(), ErrTooLarge)
+	return nil, fmt.Errorf("directory %s has too many files: %w", dir.Name(), tooLarge(maxNames))
 }
 
 func (osFiles) create(ctx context.Context, prefix string, data []byte, as model) (string, error) {

@@ -4,6 +4,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -58,6 +59,8 @@ type Result struct {
 	Truncated bool // an earlier part of the output is missing
 	// Raw is Stdout before secrets in it were covered; empty when none was.
 	Raw config.Secret
+	// RawErr is the same for Stderr.
+	RawErr config.Secret
 }
 
 // Output is what code reads: a name that holds a secret, such as /etc/kafka
@@ -69,6 +72,9 @@ func (r Result) Output() string {
 	return r.Raw.Reveal()
 }
 
+// ErrOutput is Output for Stderr.
+func (r Result) ErrOutput() string { return cmp.Or(r.RawErr.Reveal(), r.Stderr) }
+
 // covered is the result as people may see it.
 func (r Result) covered(redact func(string) string) Result {
 	if redact == nil {
@@ -78,7 +84,11 @@ func (r Result) covered(redact func(string) string) Result {
 	if shown != r.Stdout {
 		r.Raw = config.NewSecret(r.Stdout)
 	}
-	r.Stdout, r.Stderr = shown, redact(r.Stderr)
+	shownErr := redact(r.Stderr)
+	if shownErr != r.Stderr {
+		r.RawErr = config.NewSecret(r.Stderr)
+	}
+	r.Stdout, r.Stderr = shown, shownErr
 	return r
 }
 
@@ -90,7 +100,7 @@ const Killed = 128 + 9
 // no (3 is what systemctl is-active answers); all else is no answer, and neither is
 // the refusal of one that may not ask, which exits 1 too.
 func (r Result) Running() (yes, known bool) {
-	return r.Exit == 0, r.Signal == "" && r.Exit >= 0 && r.Exit <= 4 && (r.Exit == 0 || !refusal.MatchString(r.Stderr))
+	return r.Exit == 0, r.Signal == "" && r.Exit >= 0 && r.Exit <= 4 && (r.Exit == 0 || !refusal.MatchString(r.ErrOutput()))
 }
 
 // refusal is how sudo, systemd, engines of containers and the kernel say that nobody

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"migrator/internal/config"
+	"migrator/internal/config/secrets"
 	"migrator/internal/remote/kube"
 )
 
@@ -161,6 +162,7 @@ func (p *Pod) ReadFile(ctx context.Context, path string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, markTransient(err))
 	}
+	secrets.Learn(data)
 	return data, nil
 }
 

@@ -43,7 +43,7 @@ func (p process) run(ctx context.Context, argv []string, stdin []byte, limit int
 	var r Result
 	switch {
 	case stdout.over:
-		return execResult{}, ErrTooLarge
+		return execResult{}, tooLarge(limit)
 	case err != nil && ctx.Err() != nil:
 		return execResult{}, ctx.Err()
 	}
@@ -65,7 +65,7 @@ func (h *head) Write(p []byte) (int, error) {
 	if int64(len(h.data)+len(p)) > h.limit {
 		h.over = true
 		h.full()
-		return 0, ErrTooLarge
+		return 0, tooLarge(h.limit)
 	}
 	h.data = append(h.data, p...)
 	return len(p), nil

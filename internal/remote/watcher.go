@@ -129,7 +129,7 @@ func exchange(to io.Writer, from *bufio.Reader, request string) reply {
 			return r
 		}
 		if len(r.data)+len(data) > maxReply {
-			return reply{err: ErrTooLarge}
+			return reply{err: tooLarge(maxReply)}
 		}
 		r.data = append(r.data, data...)
 	}

@@ -30,7 +30,7 @@ func writeFile(ctx context.Context, on files, path string, data []byte, options 
 		return fmt.Errorf("write %s: either the expected content or its absence must be specified", path)
 	}
 	if len(data) > MaxFile {
-		return fmt.Errorf("write %s: %d bytes: %w", path, len(data), ErrTooLarge)
+		return fmt.Errorf("write %s: %d bytes: %w", path, len(data), tooLarge(MaxFile))
 	}
 	w := writing{on: on, path: path, target: path, data: data, options: options}
 	err := w.run(ctx)

@@ -28,7 +28,7 @@ import (
 
 // planted are the secrets of one cluster: in migrations.yaml by their sources,
 // in properties files, comments, znodes, the output of commands, and logs.
-const planted = 20
+const planted = 23
 
 func secret(n int) string { return fmt.Sprintf("pl4nted-%02d-s3cret", n) }
 
@@ -59,6 +59,11 @@ func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
 		"a.client.secret=\\\n   " + secret(14),
 		"my.api.key : " + secret(19),
 		"basic.auth.user.info=me:" + secret(20),
+		"ssl.keystore.password=kafka", // as in many tutorials
+		"# keytool -list -storepass " + secret(22),
+		"ssl.key.password=" + secret(22),
+		`# user_carol="` + secret(21) + `"`,
+		`  user_dave="` + secret(23) + `";`,
 	}})
 	yaml := c.MigrationsYAML(lab.YAMLOptions{Name: "payments", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "2m", Soak: "1h",
 		ZooKeeper: []string{"digest: {user: me, password: {env: ZK_DIGEST}}"}})
@@ -128,12 +133,15 @@ func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
 	}
 	fmt.Fprintf(fatal, "[%s] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)\njava.lang.IllegalArgumentException: bad sasl.jaas.config with password=%s\n",
 		time.Now().Format("2006-01-02 15:04:05,000"), secret(18))
+	fmt.Fprintf(fatal, "[%s] ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)\norg.apache.kafka.common.KafkaException: /etc/kafka rejects %s, '%s' and %s\n",
+		time.Now().Format("2006-01-02 15:04:05,000"), secret(7), secret(8), secret(21))
 	if err := fatal.Close(); err != nil {
 		t.Fatal(err)
 	}
 	op.until("the fatal line is seen", time.Minute, func() bool {
-		return strings.Contains(op.get("/api/v1/migrations/payments/facts"), "Exiting Kafka due to fatal exception")
+		return strings.Contains(op.get("/api/v1/migrations/payments/facts"), "/etc/kafka rejects")
 	})
+	shown.WriteString(op.get(fmt.Sprintf("/api/v1/migrations/payments/nodes/%d/log", c.ControllerIDs()[0])))
 	op.look(shown)
 	for _, to := range []string{"load", "initial"} {
 		show("revert", "payments", "--to", to, "--server", "http://"+op.listen)
@@ -170,7 +178,7 @@ func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
 		}
 	}
 	for _, must := range []string{"ssl.truststore.password", "hook", "Exiting Kafka due to fatal exception", "ssl.keystore.password",
-		string(znodebackup.Create) + " /config/users/alice", draft.Mark, "event: ", "--to initial --digest"} {
+		string(znodebackup.Create) + " /config/users/alice", draft.Mark, "event: ", "--to initial --digest", "# user_carol=[redacted]", "/etc/kafka rejects [redacted]"} {
 		if !strings.Contains(shown.String(), must) {
 			t.Errorf("%q was not shown at all: the test looks at too little", must)
 		}

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"migrator/internal/base/limit"
 )
 
 const (
@@ -143,6 +145,6 @@ func runCommand(argv []string) (string, error) {
 type capped struct{ to *bytes.Buffer }
 
 func (c *capped) Write(p []byte) (int, error) {
-	c.to.Write(p[:min(len(p), max(0, maxBytes+1-c.to.Len()))])
+	c.to.Write(p[:min(len(p), max(0, int(limit.Secret.Max)+1-c.to.Len()))])
 	return len(p), nil
 }

@@ -1,46 +1,52 @@
 package secrets
 
 import (
-	"slices"
-	"strings"
+	"crypto/sha256"
 	"sync"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 )
 
-// leastKnown is the shortest value in bytes that is looked for in text: what is
-// shorter would cover half of every page and protects nothing.
-const leastKnown = 4
+// maxDigests bounds the cache that keeps each poll from scanning the same files.
+const maxDigests = 1 << 16
 
 // given are the secrets that this process has read, to be covered wherever they
-// come back, such as in the output of a command that prints its arguments. The
-// longest is first: one may be a part of another, whose rest would stay.
+// come back, such as in the output of a command that prints its arguments.
 var given struct {
-	sync.Mutex
-	values []string
+	sync.RWMutex
+	values configgen.Secrets
+	files  map[[sha256.Size]byte]bool
 }
 
 func remember(s config.Secret) {
-	value := s.Reveal()
-	if len(value) < leastKnown {
-		return
-	}
 	given.Lock()
 	defer given.Unlock()
-	if !slices.Contains(given.values, value) {
-		given.values = append(given.values, value)
-		slices.SortStableFunc(given.values, func(a, b string) int { return len(b) - len(a) })
+	given.values.Add(s.Reveal())
+	given.values.AddConfig("", s.Reveal()) // the password within a JAAS entry or a URL
+}
+
+// Learn makes Redact hide the secrets in a node's file.
+func Learn(file []byte) {
+	digest := sha256.Sum256(file)
+	given.Lock()
+	defer given.Unlock()
+	if given.files[digest] || limit.KnownSecrets.Check(given.values.Size()) != nil {
+		return
 	}
+	if given.files == nil || len(given.files) >= maxDigests {
+		given.files = map[[sha256.Size]byte]bool{}
+	}
+	given.files[digest] = true
+	given.values.AddFile(file)
 }
 
 // Redact covers secrets in text from outside: those that were read by this
-// process, and lines that look as if they held one.
+// process, and lines that look as if they held one. Never parse its result.
 func Redact(text string) string {
-	given.Lock()
-	for _, value := range given.values {
-		text = strings.ReplaceAll(text, value, "[redacted]")
-	}
-	given.Unlock()
+	given.RLock()
+	text = given.values.Hide(text)
+	given.RUnlock()
 	return configgen.RedactText(text)
 }

@@ -10,10 +10,9 @@ import (
 	"os"
 	"strings"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/config"
 )
-
-const maxBytes = 64 << 10 // of one secret
 
 // Read gives the secret that a source keeps, without a line end behind it. A
 // nil source is the empty secret. An empty answer is an error: nobody means it.
@@ -75,10 +74,7 @@ func contents(path string) (string, error) {
 }
 
 func bounded(from io.Reader) (string, error) {
-	data, err := io.ReadAll(io.LimitReader(from, maxBytes+1))
-	if err == nil && len(data) > maxBytes {
-		err = fmt.Errorf("larger than %d bytes", maxBytes)
-	}
+	data, err := limit.Secret.ReadAll(from)
 	return string(data), err
 }
 

@@ -48,17 +48,17 @@ func TestAnErrorNamesTheSourceAndNeverWhatItSaid(t *testing.T) {
 		t.Fatal(err)
 	}
 	for says, source := range map[string]*config.SecretSource{
-		"variable NOWHERE: it is not set":          {Env: "NOWHERE"},
-		"variable EMPTY: it is empty":              {Env: "EMPTY"},
-		"absent: no such file":                     {File: filepath.Join(dir, "absent")},
-		"not a regular file":                       {File: dir},
-		"it has no key ssl.key.password":           {File: hushed, Key: "ssl.key.password"},
-		"sasl.jaas.config in the file":             {File: hushed, Key: "sasl.jaas.config"},
-		"larger than 65536 bytes":                  {File: big},
-		"command sh: the command exited with code": {Command: []string{"sh", "-c", "echo hush; echo hush >&2; exit 3"}},
-		"command no-such-program":                  {Command: []string{"no-such-program", "hush"}},
-		"command true: it is empty":                {Command: []string{"true"}},
-		"command head: larger than 65536":          {Command: []string{"head", "-c", "100000", "/dev/zero"}},
+		"variable NOWHERE: it is not set":           {Env: "NOWHERE"},
+		"variable EMPTY: it is empty":               {Env: "EMPTY"},
+		"absent: no such file":                      {File: filepath.Join(dir, "absent")},
+		"not a regular file":                        {File: dir},
+		"it has no key ssl.key.password":            {File: hushed, Key: "ssl.key.password"},
+		"sasl.jaas.config in the file":              {File: hushed, Key: "sasl.jaas.config"},
+		"exceeds the limit of 64 KiB":               {File: big},
+		"command sh: the command exited with code":  {Command: []string{"sh", "-c", "echo hush; echo hush >&2; exit 3"}},
+		"command no-such-program":                   {Command: []string{"no-such-program", "hush"}},
+		"command true: it is empty":                 {Command: []string{"true"}},
+		"command head: exceeds the limit of 64 KiB": {Command: []string{"head", "-c", "100000", "/dev/zero"}},
 	} {
 		_, err := secrets.Read(t.Context(), source)
 		if err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "hush") {
@@ -128,7 +128,7 @@ func TestASecretThatHoldsAnotherOneIsCoveredWhole(t *testing.T) {
 		}
 		long += "-2024!"
 	}
-	if got := secrets.Redact("as kafka-2024!-2024!-2024! to kafka"); got != "as [redacted] to [redacted]" {
+	if got := secrets.Redact("as kafka-2024!-2024!-2024! with the password kafka"); got != "as [redacted] with the password [redacted]" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -34,6 +34,7 @@ type nodeLog struct {
 	follow follower
 	left   bool // not followed until the next mark or Want.Resume
 	heard  heard
+	polled bool // at least once without an error
 }
 
 func newNodeLog(n config.Node) *nodeLog {
@@ -119,6 +120,9 @@ func (o *Observer) pollLines(ctx context.Context, l *nodeLog, resume bool) (fact
 	case l.left:
 		return l.heard.lines(o.deps.Now()), nil
 	}
+	if host, err := o.machine(l.node); err == nil && !l.polled {
+		noderead.LearnSecrets(ctx, host, l.node)
+	}
 	if l.follow == nil {
 		f, err := o.openLogs(l.node, l.from)
 		if err != nil {
@@ -128,6 +132,7 @@ func (o *Observer) pollLines(ctx context.Context, l *nodeLog, resume bool) (fact
 		l.follow = f
 	}
 	polled, err := l.follow.Poll(ctx)
+	l.polled = l.polled || err == nil
 	if polled.Lost != "" && l.heard.lost == "" {
 		o.deps.Log.Warn("a node's server log is not followed until the next step records its position", "cluster", o.m.Name, "node", l.node.ID, "error", sanitize.Truncate(polled.Lost, maxCause))
 	}

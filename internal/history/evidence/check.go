@@ -1,16 +1,17 @@
 package evidence
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/phases/record"
 )
 
@@ -20,7 +21,7 @@ func Checksum(dir string) (string, error) {
 }
 
 func fileSum(path string) (string, error) {
-	data, err := os.ReadFile(path)
+	data, err := limit.EvidenceFile.ReadFile(path)
 	if err != nil {
 		return "", fmt.Errorf("read the evidence pack: %w", err)
 	}
@@ -54,7 +55,7 @@ func readVerified(dir string, listed map[string]bool) (Pack, error) {
 	if !listed[packFile] {
 		return p, &AlteredError{dir, sumsFile + " does not list " + packFile}
 	}
-	data, err := os.ReadFile(filepath.Join(dir, packFile))
+	data, err := limit.EvidenceFile.ReadFile(filepath.Join(dir, packFile))
 	if err != nil {
 		return p, fmt.Errorf("read the evidence pack: %w", err)
 	}
@@ -78,15 +79,18 @@ func (p Pack) restoreRecordCounts() {
 
 // compare wants of every file that the checksums list just that content.
 func compare(dir string) (listed map[string]bool, err error) {
-	sums, err := os.ReadFile(filepath.Join(dir, sumsFile))
+	sums, err := limit.EvidenceFile.ReadFile(filepath.Join(dir, sumsFile))
 	if err != nil {
 		return nil, fmt.Errorf("read the evidence pack: %w", err)
+	}
+	if err := limit.EvidenceFiles.Check(bytes.Count(sums, []byte("\n"))); err != nil {
+		return nil, fmt.Errorf("read the evidence pack: %s %w", sumsFile, err)
 	}
 	listed = map[string]bool{}
 	for line := range strings.Lines(string(sums)) {
 		want, name, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "  ")
 		if !ok || !filepath.IsLocal(filepath.FromSlash(name)) {
-			return nil, &AlteredError{dir, fmt.Sprintf("%q is not a valid line of %s", line, sumsFile)}
+			return nil, &AlteredError{dir, fmt.Sprintf("%.200q is not a valid line of %s", line, sumsFile)}
 		}
 		got, err := fileSum(filepath.Join(dir, filepath.FromSlash(name)))
 		if errors.Is(err, fs.ErrNotExist) {

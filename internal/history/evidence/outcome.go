@@ -4,9 +4,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
+
+	"migrator/internal/base/limit"
 )
 
 // ReportFile is the pack's human-readable report.
@@ -49,7 +50,7 @@ func Conclude(dir string, outcome Outcome, render Renderer) error {
 		if name == packFile || name == ReportFile {
 			continue
 		}
-		data, err := os.ReadFile(filepath.Join(dir, filepath.FromSlash(name)))
+		data, err := limit.EvidenceFile.ReadFile(filepath.Join(dir, filepath.FromSlash(name)))
 		if err != nil {
 			return fmt.Errorf("read the evidence pack: %w", err)
 		}

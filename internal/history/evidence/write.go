@@ -7,11 +7,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-)
 
-const (
-	maxFile = 256 << 20 // of one file read from a stream
-	maxAll  = 10_000    // files of one stream
+	"migrator/internal/base/limit"
 )
 
 // Write puts the files into a folder, which it makes.
@@ -41,9 +38,9 @@ func WriteTar(w io.Writer, files []File) error {
 // ReadTar puts a stream's files into a folder. A name that leads out of the
 // folder, a link, or a stream that ends early is an error.
 func ReadTar(r io.Reader, dir string) error {
-	in := tar.NewReader(r)
+	in := tar.NewReader(limit.EvidenceStream.Reader(r))
 	last := ""
-	for range maxAll {
+	for range limit.EvidenceFiles.Max + 1 {
 		h, err := in.Next()
 		if errors.Is(err, io.EOF) && last == sumsFile {
 			return nil
@@ -54,15 +51,18 @@ func ReadTar(r io.Reader, dir string) error {
 		if err != nil {
 			return fmt.Errorf("read the evidence stream: %w", err)
 		}
-		if h.Typeflag != tar.TypeReg || !filepath.IsLocal(filepath.FromSlash(h.Name)) || h.Size > maxFile {
+		if h.Typeflag != tar.TypeReg || !filepath.IsLocal(filepath.FromSlash(h.Name)) {
 			return fmt.Errorf("read the evidence stream: %q is not part of an evidence pack", h.Name)
+		}
+		if err := limit.EvidenceFile.Check(int(h.Size)); err != nil {
+			return fmt.Errorf("read the evidence stream: %q %w", h.Name, err)
 		}
 		if err := writeOne(dir, h.Name, func(w io.Writer) error { _, err := io.Copy(w, in); return err }); err != nil {
 			return err
 		}
 		last = h.Name
 	}
-	return fmt.Errorf("read the evidence stream: more than %d files", maxAll)
+	return fmt.Errorf("read the evidence stream: %w", limit.ExceededError{Limit: limit.EvidenceFiles})
 }
 
 func writeOne(dir, name string, fill func(io.Writer) error) error {

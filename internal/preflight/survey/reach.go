@@ -99,7 +99,7 @@ func fromAfar(ctx context.Context, l looker, to string, lacks map[string]bool) (
 			argv = append([]string{"env"}, argv...)
 		}
 		r, err := l.machine.Run(ctx, argv)
-		text := r.Stdout + r.Stderr
+		text := r.Output() + r.ErrOutput()
 		var absent *remote.NotStartedError
 		switch {
 		case err != nil && !(errors.As(err, &absent) && absent.NoProgram()):
@@ -116,7 +116,7 @@ func fromAfar(ctx context.Context, l looker, to string, lacks map[string]bool) (
 		case r.Exit == 1 && strings.Contains(strings.ToLower(text), "refused"):
 			return findings.Refused, nil
 		case r.Exit == 1:
-			return findings.Failed(strings.TrimSpace(text)), nil
+			return findings.Failed(strings.TrimSpace(r.Stdout + r.Stderr)), nil
 		case r.Exit == timedOut && tool == "bash":
 			return findings.Failed("no response within 3 s"), nil
 		default:

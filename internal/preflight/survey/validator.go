@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"migrator/internal/base/sanitize"
-	"migrator/internal/configgen"
+	"migrator/internal/config/secrets"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote/noderead"
 )
@@ -92,12 +92,12 @@ func parseValidation(text string) (rejection string, err error) {
 		if strings.HasSuffix(text, "exit 124\n") {
 			return "", errors.New("kafka-storage.sh took longer than a minute")
 		}
-		return "", fmt.Errorf("kafka-storage.sh printed %q", sanitize.Line(configgen.RedactText(strings.TrimSpace(text))))
+		return "", fmt.Errorf("kafka-storage.sh printed %q", sanitize.Line(secrets.Redact(strings.TrimSpace(text))))
 	}
 	exception, trace, _ := strings.Cut(thrown, "\n\tat ")
 	class, message, _ := strings.Cut(exception, ": ")
 	if !slices.Contains(rejectionExceptions, strings.TrimPrefix(path.Ext(class), ".")) || !strings.Contains(trace, "KafkaConfig.<init>") {
-		return "", fmt.Errorf("kafka-storage.sh failed: %q", sanitize.Line(configgen.RedactText(exception)))
+		return "", fmt.Errorf("kafka-storage.sh failed: %q", sanitize.Line(secrets.Redact(exception)))
 	}
-	return sanitize.Line(configgen.RedactText(strings.TrimPrefix(message, "requirement failed: "))), nil
+	return sanitize.Line(secrets.Redact(strings.TrimPrefix(message, "requirement failed: "))), nil
 }

@@ -98,7 +98,7 @@ func (r *Reader) resolveOnBroker(ctx context.Context, name string) (ip string, a
 		res, err := host.Run(limited, []string{"getent", "hosts", "--", name})
 		cancel()
 		const notFound = 2
-		if fields := strings.Fields(res.Stdout); err == nil && res.Exit == 0 && len(fields) > 0 {
+		if fields := strings.Fields(res.Output()); err == nil && res.Exit == 0 && len(fields) > 0 {
 			return fields[0], true
 		} else if err == nil && res.Exit == notFound {
 			return "", true

@@ -20,9 +20,6 @@ import (
 	"github.com/youmark/pkcs8"
 )
 
-// maxIterations keeps a corrupt file from using the CPU for minutes.
-const maxIterations = 10_000_000
-
 var errKeyPassword = errors.New("the password is wrong, or the file is corrupt")
 
 // encryptedKey is a PKCS #8 EncryptedPrivateKeyInfo with everything that its decryption needs.
@@ -56,9 +53,13 @@ func decryptKey(der, certificate []byte, password string) (any, error) {
 		Salt       []byte
 		Iterations int
 	}
-	if !unmarshals(der, &info) || unmarshals(info.Algorithm.Parameters.FullBytes, &p) && p.Iterations > maxIterations {
+	if !unmarshals(der, &info) {
 		return nil, errors.New("the encrypted key is truncated or corrupt: export it again")
 	}
+	if err := checkIterations(der); err != nil {
+		return nil, err
+	}
+	unmarshals(info.Algorithm.Parameters.FullBytes, &p) // PBES2 and JKS have other parameters
 	decrypt, ok := keySchemes[info.Algorithm.Algorithm.String()]
 	if !ok {
 		return nil, fmt.Errorf("the key's encryption algorithm %s is not supported: convert it with openssl pkcs8 -topk8 -v1 PBE-SHA1-3DES", info.Algorithm.Algorithm)

@@ -20,7 +20,7 @@ const fixtures = "testdata/stores/"
 
 var pemSchemes = []string{"MD5-DES", "SHA1-3DES", "SHA1-RC2-40", "SHA1-RC2-128", "SHA1-RC4-40", "SHA1-RC4-128", "PBES2"}
 
-func fixture(t *testing.T, name string) []byte {
+func fixture(t testing.TB, name string) []byte {
 	t.Helper()
 	data, err := os.ReadFile(fixtures + name)
 	if err != nil {

@@ -16,13 +16,11 @@ import (
 
 	"software.sslmate.com/src/go-pkcs12"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/base/textfile"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
 )
-
-// maxStore bounds a key or trust store in bytes.
-const maxStore = 4 << 20
 
 // trusted are the authorities; nil means the system's.
 func trusted(ctx context.Context, t *config.TLS) (*x509.CertPool, error) {
@@ -78,6 +76,9 @@ var errKeyBeside = errors.New("it contains a private key as well as certificates
 // trustEntries are the trusted certificates of a Java store.
 func trustEntries(data []byte, password config.Secret) ([]*x509.Certificate, error) {
 	if !isJavaStore(data) {
+		if err := checkIterations(data); err != nil {
+			return nil, err
+		}
 		list, err := pkcs12.DecodeTrustStore(data, password.Reveal())
 		if err != nil {
 			if _, all, err := readPKCS12(data, password.Reveal()); err == nil {
@@ -215,6 +216,9 @@ func keyStore(ctx context.Context, t *config.TLS) ([]tls.Certificate, error) {
 }
 
 func fromPKCS12(data []byte, password config.Secret) (out []tls.Certificate, err error) {
+	if err := checkIterations(data); err != nil {
+		return nil, err
+	}
 	keys, all, err := readPKCS12(data, password.Reveal())
 	if err != nil {
 		return nil, explainPKCS12(data, password, err)
@@ -359,8 +363,6 @@ func readStore(path string) ([]byte, error) {
 		return nil, err
 	case !info.Mode().IsRegular():
 		return nil, fmt.Errorf("%s is not a regular file", path)
-	case info.Size() > maxStore:
-		return nil, fmt.Errorf("%s has %d bytes, which exceeds the limit of %d", path, info.Size(), maxStore)
 	}
-	return os.ReadFile(path)
+	return limit.KeyFile.ReadFile(path)
 }

@@ -4,13 +4,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/goccy/go-yaml"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/base/textfile"
+	"migrator/internal/config"
 )
 
 // variablesKey is the list in which Bitnami's chart 22 and 23 takes further variables.
@@ -25,7 +26,7 @@ func mergedVariables(ownFiles []string, exported string) ([]byte, error) {
 	}
 	var own []any
 	for _, file := range ownFiles {
-		data, err := os.ReadFile(file)
+		data, err := limit.ConfigFile.ReadFile(file)
 		if err == nil {
 			own, err = variablesIn(data, own)
 		}
@@ -42,8 +43,12 @@ func mergedVariables(ownFiles []string, exported string) ([]byte, error) {
 
 // variablesIn returns the list of a values file, or earlier if the file has none.
 func variablesIn(file []byte, earlier []any) ([]any, error) {
+	file = textfile.Normalize(file)
+	if err := config.CheckYAMLLimits(file); err != nil {
+		return nil, err
+	}
 	var parsed any
-	if yaml.UnmarshalWithOptions(textfile.Normalize(file), &parsed, yaml.AllowDuplicateMapKey()) != nil {
+	if yaml.UnmarshalWithOptions(file, &parsed, yaml.AllowDuplicateMapKey()) != nil {
 		return nil, errors.New("they are not valid YAML") // the error could quote a secret
 	}
 	values, _ := parsed.(map[string]any)

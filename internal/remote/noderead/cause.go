@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/config/secrets"
 	"migrator/internal/kafka/facts"
 )
 
@@ -155,7 +156,7 @@ func (l ServerLog) Cause() *facts.Cause {
 		if !found || l.Running && age+l.Idle > recentWindow || !l.Running && (!r.fatal || age > exitWindow) {
 			continue
 		}
-		cause := &facts.Cause{Kind: r.kind, Summary: r.summary, Remedy: r.remedy, Quote: h.quote, Source: l.Source}
+		cause := &facts.Cause{Kind: r.kind, Summary: r.summary, Remedy: r.remedy, Quote: secrets.Redact(h.quote), Source: l.Source}
 		if !h.at.IsZero() {
 			cause.Time = h.at.Format(time.DateTime)
 		}

@@ -9,7 +9,7 @@ import (
 
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
-	"migrator/internal/configgen"
+	"migrator/internal/config/secrets"
 	"migrator/internal/remote"
 )
 
@@ -42,5 +42,5 @@ func lastWords(text string) string {
 			lines = append(lines, strings.TrimSpace(line))
 		}
 	}
-	return sanitize.Truncate(configgen.RedactText(strings.Join(lines[max(0, len(lines)-consoleLines):], " | ")), maxText)
+	return sanitize.Truncate(secrets.Redact(strings.Join(lines[max(0, len(lines)-consoleLines):], " | ")), maxText)
 }

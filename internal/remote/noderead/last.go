@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"migrator/internal/base/sanitize"
-	"migrator/internal/configgen"
+	"migrator/internal/config/secrets"
 	"migrator/internal/remote"
 )
 
@@ -30,7 +30,7 @@ func Last(ctx context.Context, n remote.Node, path string, limit int) (LastLines
 	if len(lines) > limit {
 		lines = lines[len(lines)-limit:]
 	}
-	for _, line := range bytes.Split([]byte(configgen.RedactText(string(bytes.Join(lines, []byte("\n"))))), []byte("\n")) {
+	for _, line := range bytes.Split([]byte(secrets.Redact(string(bytes.Join(lines, []byte("\n"))))), []byte("\n")) {
 		out.Lines = append(out.Lines, sanitize.Truncate(string(line), 1000))
 	}
 	return out, nil

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"migrator/internal/config/secrets"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -111,7 +112,7 @@ func fold(l facts.Lines, e Event) facts.Lines {
 	case CopyFinished:
 		l.CopyDone = true
 	case Refused:
-		l.Refused = e.Fields["reason"]
+		l.Refused = secrets.Redact(e.Fields["reason"])
 	case ChannelDied:
 		l.DeadChannels = keepNewest(l.DeadChannels, e.Fields["channel"])
 	case StrayFound:

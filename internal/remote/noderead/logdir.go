@@ -27,7 +27,7 @@ func findIn(ctx context.Context, node remote.Node, dir string, depth int, expres
 	if err != nil {
 		return nil, err
 	}
-	if res.Exit != 0 || slices.ContainsFunc(strings.Split(res.Stderr, "\n"), isFindFailure) {
+	if res.Exit != 0 || slices.ContainsFunc(strings.Split(res.ErrOutput(), "\n"), isFindFailure) {
 		return nil, fmt.Errorf("find failed in %s: %s", sanitize.Line(dir), sanitize.Line(strings.TrimSpace(res.Stderr)))
 	}
 	for line := range strings.Lines(res.Output()) {

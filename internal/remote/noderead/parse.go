@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"migrator/internal/base/sanitize"
-	"migrator/internal/configgen"
+	"migrator/internal/config/secrets"
 )
 
 const (
@@ -27,8 +27,8 @@ const (
 	known               // Kafka's own: the message begins exactly here
 )
 
-// Parse recognises one log line. It is pure but for our zone, in which the
-// line's time is taken.
+// Parse recognises one log line. Its time is taken in our zone. The event's
+// Text is redacted, and its Fields are not.
 func Parse(line []byte) (Event, bool) {
 	text := clean(line)
 	at, message, how := split(text)
@@ -43,7 +43,7 @@ func Parse(line []byte) (Event, bool) {
 			continue
 		}
 		if fields, ok := r.fields(message, how); ok {
-			return Event{Kind: r.kind, Severity: r.severity, Time: at, Text: sanitize.Truncate(configgen.RedactText(message), maxText), Fields: fields}, true
+			return Event{Kind: r.kind, Severity: r.severity, Time: at, Text: sanitize.Truncate(secrets.Redact(message), maxText), Fields: fields}, true
 		}
 	}
 	return Event{}, false

@@ -9,7 +9,7 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/configgen"
+	"migrator/internal/config/secrets"
 )
 
 // Bounds of what waits for the next poll.
@@ -225,7 +225,7 @@ func (p *parser) line(events []Event, line []byte, file string) []Event {
 	if p.explained && len(events) > 0 {
 		if text := clean(line); exception.MatchString(text) {
 			last := &events[len(events)-1]
-			last.Text = sanitize.Truncate(last.Text+" "+configgen.RedactText(text), maxText)
+			last.Text = sanitize.Truncate(last.Text+" "+secrets.Redact(text), maxText)
 		}
 	}
 	e, ok := Parse(line)

@@ -22,6 +22,7 @@ const causeBytes = 256 << 10
 // its service manager. If it finds no cause, it returns an error for any log that could not be
 // read.
 func FindCause(ctx context.Context, host remote.Node, n config.Node, running bool) (*facts.Cause, error) {
+	LearnSecrets(ctx, host, n)
 	if len(n.Logs.Files) == 0 {
 		log, err := managerLog(ctx, host, n, running)
 		return log.Cause(), err
@@ -46,7 +47,7 @@ func fileLog(ctx context.Context, host remote.Node, n config.Node, path string, 
 	}
 	if running { // by the node's clock, which also set the modification time
 		res, err := host.Run(ctx, []string{"date", "+%s"})
-		seconds, parseErr := strconv.ParseInt(strings.TrimSpace(res.Stdout), 10, 64)
+		seconds, parseErr := strconv.ParseInt(strings.TrimSpace(res.Output()), 10, 64)
 		if err != nil || parseErr != nil {
 			return log, fmt.Errorf("the age of %s is unknown: `date +%%s` failed on its host", path)
 		}
@@ -92,5 +93,5 @@ func managerLog(ctx context.Context, host remote.Node, n config.Node, running bo
 		return ServerLog{}, fmt.Errorf("%s failed", cmdline.Of(argv).Code())
 	}
 	// Standard error has no times, so it comes first and counts only if Kafka logged nothing itself.
-	return ServerLog{Source: cmdline.Of(argv).Code() + ended, Text: sanitize.WithoutColors(res.Stderr + "\n" + res.Stdout), Running: running}, nil
+	return ServerLog{Source: cmdline.Of(argv).Code() + ended, Text: sanitize.WithoutColors(res.ErrOutput() + "\n" + res.Output()), Running: running}, nil
 }

@@ -14,6 +14,7 @@ import (
 	xknownhosts "golang.org/x/crypto/ssh/knownhosts"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/limit"
 )
 
 // HostKeyError is a host that could not prove to be the one known. Nothing was
@@ -43,7 +44,7 @@ func readHostKeys(l login) (hostKeys, error) {
 		if f == "none" {
 			continue
 		}
-		switch _, err := os.Stat(f); {
+		switch err := limit.SSHFile.CheckFile(f); {
 		case err == nil:
 			there = append(there, f)
 		case !errors.Is(err, fs.ErrNotExist):

@@ -4,18 +4,18 @@ import (
 	"bytes"
 	"encoding/pem"
 	"fmt"
-	"os"
 	"strings"
 
 	"golang.org/x/crypto/ssh"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/limit"
 	"migrator/internal/base/textfile"
 )
 
 // readText reads a text file, such as one in ~/.ssh, and normalizes its encoding and line endings.
 func readText(path string) ([]byte, error) {
-	data, err := os.ReadFile(path)
+	data, err := limit.SSHFile.ReadFile(path)
 	return textfile.Normalize(data), err
 }
 
@@ -23,7 +23,7 @@ func readText(path string) ([]byte, error) {
 // first line or all lines.
 func encodingHint(paths []string) string {
 	for _, path := range paths {
-		data, err := os.ReadFile(path)
+		data, err := limit.SSHFile.ReadFile(path)
 		if encoding := textfile.DescribeEncoding(data); err == nil && encoding != "" && encoding != "with Windows line ends" {
 			return fmt.Sprintf(" (%s was saved %s, which ssh cannot read: save it as plain UTF-8)", path, encoding)
 		}

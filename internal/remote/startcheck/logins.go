@@ -13,6 +13,7 @@ import (
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
+	"migrator/internal/config/secrets"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -169,7 +170,7 @@ func interpretLogins(answer string) (out facts.LoginCheck, rejected []string) {
 	brokers := map[string][]int32{}
 	for line := range strings.Lines(answer) {
 		fields := strings.SplitN(strings.TrimSuffix(line, "\n"), "\t", 3)
-		reason := sanitize.Line(configgen.RedactText(fields[len(fields)-1]))
+		reason := sanitize.Line(secrets.Redact(fields[len(fields)-1]))
 		switch {
 		case fields[0] == "end":
 			ended = true

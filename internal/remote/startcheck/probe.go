@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/config/secrets"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote"
@@ -220,7 +221,7 @@ func (p *probe) interpret(answer string, out facts.StartCheck) facts.StartCheck 
 			}
 		case fields[0] == "fault" && len(fields) == 3:
 			index, err := strconv.Atoi(fields[1])
-			reason := sanitize.Line(configgen.RedactText(fields[2]))
+			reason := sanitize.Line(secrets.Redact(fields[2]))
 			switch {
 			case err != nil || index < 0:
 			case index < len(p.checks):

@@ -12,7 +12,7 @@ import (
 
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
-	"migrator/internal/configgen"
+	"migrator/internal/config/secrets"
 	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
 )
@@ -45,7 +45,7 @@ func whyUnfinished(answer string) string {
 		return "the check was killed (the host may be short of memory)"
 	}
 	lines := slices.DeleteFunc(strings.Split(strings.TrimSpace(output), "\n"), func(line string) bool { return strings.HasPrefix(line, "log4j:") })
-	return fmt.Sprintf("the check printed %q", sanitize.Line(configgen.RedactText(strings.Join(lines, "\n"))))
+	return fmt.Sprintf("the check printed %q", sanitize.Line(secrets.Redact(strings.Join(lines, "\n"))))
 }
 
 // hostLocks has a semaphore for each host. Preflight and the plans of all clusters share it.

@@ -13,7 +13,7 @@ import (
 
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
-	"migrator/internal/configgen"
+	"migrator/internal/config/secrets"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote"
@@ -194,7 +194,7 @@ func (t *unitTrial) interpret(answer string) (ended bool) {
 		case fields[0] == "no java":
 			t.untried("the Java that its start script uses is unknown")
 		case fields[0] == "rejected" && len(fields) == 3:
-			t.faultUnless(t.unlessUnread, "%s rejects its JVM options: %s", fields[1], strings.TrimSpace(configgen.RedactText(fields[2])))
+			t.faultUnless(t.unlessUnread, "%s rejects its JVM options: %s", fields[1], strings.TrimSpace(secrets.Redact(fields[2])))
 		case fields[0] == "no ports" && len(t.bindings) > 0:
 			t.untried("the ports in use on its host are unknown")
 		case fields[0] == "listens" && len(fields) == 2:

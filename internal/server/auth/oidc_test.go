@@ -102,7 +102,7 @@ func TestFinish_CombinesIDTokenAndUserinfo(t *testing.T) {
 		"email_verified is a number":     {func(f *fakeProvider) { f.idToken += `,"email_verified":0` }, "not verified"},
 		"userinfo fails, token suffices": {func(f *fakeProvider) { f.idToken, f.fail = complete, "/me" }, "ann@example.com viewer"},
 		"userinfo fails and is needed":   {func(f *fakeProvider) { f.fail = "/me" }, "the userinfo request"},
-		"userinfo is too large":          {func(f *fakeProvider) { f.userinfo += strings.Repeat(" ", maxResponse) }, "too large"},
+		"userinfo is too large":          {func(f *fakeProvider) { f.userinfo += strings.Repeat(" ", 1<<20) }, "exceeds the limit of 1 MiB"},
 		"no name anywhere":               {func(f *fakeProvider) { f.userinfo = `"sub":"1"` }, `no claim "email"`},
 		"a line break in the name":       {func(f *fakeProvider) { f.idToken += `,"email":"ann\r\nBcc: x"` }, "not a valid user name"},
 		"another issuer":                 {func(f *fakeProvider) { f.issuer += "/other" }, "did not match"},

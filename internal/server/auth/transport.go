@@ -3,16 +3,15 @@ package auth
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"strings"
 
 	"github.com/coreos/go-oidc/v3/oidc"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/base/sanitize"
 )
-
-// maxResponse bounds a response of the provider; go-oidc reads without a limit.
-const maxResponse = 1 << 20
 
 // bounded makes go-oidc and oauth2 use a client with limits on time and size.
 func (p *Provider) bounded(ctx context.Context) context.Context {
@@ -24,7 +23,10 @@ type limitedTransport struct{ http.RoundTripper }
 func (t limitedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	response, err := t.RoundTripper.RoundTrip(r)
 	if err == nil {
-		response.Body = http.MaxBytesReader(nil, response.Body, maxResponse)
+		response.Body = struct {
+			io.Reader
+			io.Closer
+		}{limit.ProviderResponse.Reader(response.Body), response.Body}
 	}
 	return response, err
 }

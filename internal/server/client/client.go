@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"os"
@@ -16,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/datadir/mirror"
@@ -59,7 +59,6 @@ func (e *UnreachableError) Unwrap() error { return e.Cause }
 
 const (
 	replyLimit = 3 * time.Minute // an approval waits for a fresh snapshot and good polls
-	maxReply   = 256 << 20
 
 	maxRedirects = 10
 )
@@ -152,7 +151,7 @@ func (c *Client) File(ctx context.Context, path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	data, err := io.ReadAll(io.LimitReader(answer.Body, maxReply))
+	data, err := limit.Response.ReadAll(answer.Body)
 	return data, errors.Join(err, answer.Body.Close())
 }
 
@@ -260,7 +259,7 @@ func (c *Client) get(ctx context.Context, path string, into any) error {
 
 func (c *Client) decode(answer *http.Response, into any) error {
 	defer answer.Body.Close()
-	if err := json.NewDecoder(io.LimitReader(answer.Body, maxReply)).Decode(into); err != nil {
+	if err := json.NewDecoder(limit.Response.Reader(answer.Body)).Decode(into); err != nil {
 		return fmt.Errorf("read the response from %s: %w", c.server, err)
 	}
 	return nil
@@ -295,7 +294,7 @@ func (c *Client) noAnswer(ctx context.Context, err error) error {
 }
 
 func (c *Client) refusal(answer *http.Response) error {
-	text, err := io.ReadAll(io.LimitReader(answer.Body, maxReply))
+	text, err := limit.Response.ReadAll(answer.Body)
 	if err != nil {
 		return &UnreachableError{Server: c.server, Cause: err}
 	}

@@ -2,6 +2,7 @@ package client
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/base/sleep"
 	"migrator/internal/engine/status"
 )
@@ -20,7 +22,6 @@ const (
 	reconnectFor   = time.Minute      // until a lost service counts as unreachable
 	reconnectEvery = time.Second      //
 	silence        = 40 * time.Second // the service pings every 15 s
-	maxEvent       = 64 << 20
 )
 
 // errEnded is a stream that ended without our wish.
@@ -98,16 +99,14 @@ func (c *Client) follow(ctx context.Context, name string, see func(status.Status
 func readEvent(r *bufio.Reader) (kind string, data []byte, err error) {
 	size := 0
 	for {
-		line, err := r.ReadString('\n')
+		line, err := readLine(r, size)
 		if errors.Is(err, io.EOF) {
 			return "", nil, errEnded
 		}
 		if err != nil {
 			return "", nil, err
 		}
-		if size += len(line); size > maxEvent {
-			return "", nil, fmt.Errorf("an event has more than %d bytes", maxEvent)
-		}
+		size += len(line)
 		line = strings.TrimRight(line, "\r\n")
 		switch field, rest, _ := strings.Cut(line, ":"); {
 		case line == "" && kind != "":
@@ -116,6 +115,18 @@ func readEvent(r *bufio.Reader) (kind string, data []byte, err error) {
 			kind = strings.TrimPrefix(rest, " ")
 		case field == "data":
 			data = []byte(strings.TrimPrefix(rest, " "))
+		}
+	}
+}
+
+// readLine reads a line of an event that already has size bytes.
+func readLine(r *bufio.Reader, size int) (string, error) {
+	var line strings.Builder
+	for {
+		part, err := r.ReadSlice('\n')
+		line.Write(part)
+		if err = cmp.Or(limit.Event.Check(size+line.Len()), err); !errors.Is(err, bufio.ErrBufferFull) {
+			return line.String(), err
 		}
 	}
 }

@@ -41,6 +41,7 @@ func (s *Service) Log(ctx context.Context, name string, id int32, maxLines int) 
 	if err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", n.Name(), err)
 	}
+	noderead.LearnSecrets(ctx, host, n)
 	var out []noderead.LastLines
 	for _, path := range n.Logs.Files {
 		last, err := noderead.Last(ctx, host, path, maxLines)

@@ -13,6 +13,7 @@ import (
 	"filippo.io/age"
 
 	"migrator/internal/base/atomicfile"
+	"migrator/internal/base/limit"
 	"migrator/internal/base/textfile"
 )
 
@@ -108,7 +109,7 @@ func ReadFile(ctx context.Context, path, identity string, visit func(Znode) erro
 }
 
 func readIdentities(path string) ([]age.Identity, error) {
-	data, err := os.ReadFile(path)
+	data, err := limit.KeyFile.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("read the identity: %w", err)
 	}
