@@ -112,7 +112,7 @@ func entryText(b record.Body) string {
 	case b.Lapsed != nil && b.Lapsed.Withdrawn():
 		return fmt.Sprintf("the first approval of digest %s was withdrawn", b.Lapsed.Digest)
 	case b.Lapsed != nil:
-		return fmt.Sprintf("the first approval of digest %s is no longer valid: the plan now has digest %s", b.Lapsed.Digest, b.Lapsed.Now)
+		return fmt.Sprintf("the first approval of digest %s is no longer valid: %s", b.Lapsed.Digest, cmp.Or(b.Lapsed.Why, "the plan now has digest "+b.Lapsed.Now))
 	case b.Opened != nil:
 		if b.Opened.Why != "" {
 			return fmt.Sprintf("step %s: %s", b.Opened.Step, b.Opened.Why)

@@ -29,7 +29,8 @@ second signal exits immediately. After a crash, it resumes where it stopped when
 it with the same data directory.
 
 On SIGHUP, serve reloads the configuration without interrupting a plan. If the file
-is invalid, it logs the errors and continues with the previous one.
+is invalid, it logs the errors and continues with the previous one, but still revokes
+the tokens and roles that are no longer listed.
 
 With --mirror, serve keeps a copy of the data directory on another volume. If another
 service already writes that mirror, it waits as a standby and takes over when that one is gone.
@@ -61,8 +62,9 @@ configuration errors. The systemd unit sets it to 78.`,
 			}
 			log := newLog(cmd, p.LogLevel)
 			load := func() (config.File, []config.User, error) { return loadToServe(cmd, file.Path) }
-			current := &serving.Configuration{File: file, Users: users, Token: p.Token, Load: load, Log: log}
-			options := service.Options{File: file, DataDir: p.DataDir, Mirror: mirrorDir, Log: log, Reread: current.Reread, Hangups: hangups}
+			current := &serving.Configuration{Token: p.Token, Load: load, Log: log}
+			current.Accept(file, users)
+			options := service.Options{File: file, DataDir: p.DataDir, Mirror: mirrorDir, Log: log, Grants: current.Grants, Reread: current.Reread, Hangups: hangups}
 			if mirrorDir != "" {
 				if proceed, err := standBy(cmd, options); !proceed {
 					return err
@@ -73,7 +75,7 @@ configuration errors. The systemd unit sets it to 78.`,
 			if err != nil {
 				return err
 			}
-			return runService(cmd, svc, serving.Options{Listen: p.Listen, Token: p.Token, Users: current.Users, Pages: current.File.Service, Rejected: current.Rejected, Log: log, Hangups: hangups, Load: load, Listening: func(url string) {
+			return runService(cmd, svc, serving.Options{Listen: p.Listen, Token: p.Token, Configuration: current, Log: log, Hangups: hangups, Listening: func(url string) {
 				log.Info("serving", "url", url, "data", p.DataDir, "migrations", len(svc.Names()))
 				if isTerminal(cmd.OutOrStdout()) {
 					greet(cmd.OutOrStdout(), url)

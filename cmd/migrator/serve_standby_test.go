@@ -156,16 +156,23 @@ func TestStandby_ChecksTheLocksOfTheCurrentFile(t *testing.T) {
 
 func TestStandby_TakesOverDespiteARejectedFile(t *testing.T) {
 	t.Parallel()
-	for name, edit := range map[string]func(*standbyHost){
-		"invalid migrations": func(h *standbyHost) { h.put("migrations.yaml", "migrations: [") },
-		"invalid users":      func(h *standbyHost) { h.put("users.yaml", "- {name: bob}") },
-		"no authentication":  func(h *standbyHost) { h.put("migrations.yaml", h.migrations(porttest.Reserve(h.t))) },
+	for name, c := range map[string]struct {
+		edit    func(*standbyHost)
+		revoked bool
+	}{
+		"invalid migrations": {func(h *standbyHost) { h.put("migrations.yaml", "migrations: [") }, false},
+		"invalid users":      {func(h *standbyHost) { h.put("users.yaml", "- {name: bob}") }, true},
+		"no authentication":  {func(h *standbyHost) { h.put("migrations.yaml", h.migrations(porttest.Reserve(h.t))) }, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h, ann := startStandby(t)
-			edit(h)
+			c.edit(h)
 			h.takeOverManually()
-			h.expect(ann, "/metrics", http.StatusOK, "\nmigrator_config_last_reload_successful 0\n")
+			if c.revoked {
+				h.expect(ann, "/metrics", http.StatusForbidden, "")
+			} else {
+				h.expect(ann, "/metrics", http.StatusOK, "\nmigrator_config_last_reload_successful 0\n")
+			}
 			h.expect("", "/api/v1/migrations/payments", http.StatusUnauthorized, "")
 		})
 	}

@@ -67,7 +67,7 @@ var (
 )
 
 // reservedUserNames are the journal's actor names for actions without an individual user.
-var reservedUserNames = []string{"migrator", "configuration", "rehearsal", "MIGRATOR_TOKEN"}
+var reservedUserNames = []string{"migrator", "configuration", "rehearsal", ServiceTokenUser}
 
 // UserNameRule describes a valid user name for error messages.
 const UserNameRule = "use up to 120 bytes of letters, digits, single spaces and . _ @ + - ' #, starting with a letter or digit; the service's own names are reserved"
@@ -113,10 +113,15 @@ func LoadUsers(path string) ([]User, error) {
 	if err != nil {
 		return nil, err
 	}
+	users, c := parseUsers(data)
+	return users, c.verdict(path)
+}
+
+func parseUsers(data []byte) ([]User, *checker) {
 	var raw []rawUser
 	c := decode(data, &raw, "the file is empty: it needs a list of {name, role, hash}; `migrator service token NAME --role ROLE` generates an entry")
 	if c.doc == nil {
-		return nil, c.verdict(path)
+		return nil, c
 	}
 	var out []User
 	for i, r := range raw {
@@ -139,7 +144,7 @@ func LoadUsers(path string) ([]User, error) {
 		}
 		out = append(out, u)
 	}
-	return out, c.verdict(path)
+	return out, c
 }
 
 // parseRole returns the role in t, or "" if it is missing or invalid.
@@ -156,12 +161,7 @@ func (c *checker) parseRole(at string, t text) Role {
 // ByWhom returns f with the approvers' names added to each migration. It fails if a migration
 // requires two approvals and there are too few approvers.
 func (f File) ByWhom(users []User) (File, error) {
-	var names []string
-	for _, u := range users {
-		if u.Role == Approver {
-			names = append(names, u.Name)
-		}
-	}
+	names := Grants{Users: users}.Approvers()
 	f.Migrations = slices.Clone(f.Migrations)
 	for i := range f.Migrations {
 		m := &f.Migrations[i]
@@ -170,7 +170,7 @@ func (f File) ByWhom(users []User) (File, error) {
 		}
 		m.Approvers = names
 		if m.Approvals > len(names) && m.Approvals > 1 {
-			return f, fmt.Errorf("migration %s requires two approvers (approvals: 2), but %s lists %d with the role approver", m.Name, f.Service.Users, len(names))
+			return f, fmt.Errorf("migration %s requires two approvers (approvals: 2), but %s lists %d with the role approver: add an approver, or remove approvals: 2", m.Name, f.Service.Users, len(names))
 		}
 	}
 	return f, nil

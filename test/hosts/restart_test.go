@@ -56,7 +56,7 @@ func TestUnit_RestartsAfterCrash(t *testing.T) {
 	m.on("ops", "systemctl reload migrator")
 	awaitReload("1")
 	m.put("ops", "/etc/migrator/migrations.yaml", offlineClusterYAML+"no_such_key: 1\n")
-	m.on("ops", "if systemctl reload migrator; then exit 1; fi", "kill -HUP "+pid)
+	m.on("ops", "if systemctl reload migrator; then exit 1; fi")
 	awaitReload("0")
 	if listed := m.on("ops", "migrator status"); show("MainPID") != pid || !strings.Contains(listed, "added-") {
 		t.Errorf("after the reloads, the PID is %s instead of %s, and the status is:\n%s", show("MainPID"), pid, listed)

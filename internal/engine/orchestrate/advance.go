@@ -119,7 +119,7 @@ func settleTimeout(poll time.Duration, good int) time.Duration {
 // handleWithSnapshot executes a command against a snapshot that was taken after the command
 // arrived. again requests a retry, for example if the gates pass but need more good polls.
 func (c *commander) handleWithSnapshot(w *waiting) (err error, again bool) {
-	if err := c.refuseWithoutLock(w.Verb); err != nil {
+	if err := cmp.Or(c.refuseRevoked(w.request), c.refuseWithoutLock(w.Verb)); err != nil {
 		return err, false
 	}
 	if err := cmp.Or(c.refuseForward(w.request), c.refuseFleetApproval(w.request)); err != nil { // the state has changed while this command waited

@@ -31,7 +31,7 @@ func (c *commander) recordFirstApproval(r request, p plan.Plan) (bool, error) {
 	if first != nil && first.Digest == p.Digest {
 		return strings.EqualFold(first.By, r.Actor), nil // an identity provider and the users file may differ in letter case
 	}
-	return true, c.note(r, record.KindAgreed, record.Body{Agreed: &record.Agreed{Plan: p.Called(), Phase: p.Phase, Revert: p.Revert, Digest: p.Digest}})
+	return true, c.note(r, record.KindAgreed, record.Body{Grant: r.Grant, Agreed: &record.Agreed{Plan: p.Called(), Phase: p.Phase, Revert: p.Revert, Digest: p.Digest}})
 }
 
 // expireApproval cancels the first approval of a forward plan that has changed since. That of a

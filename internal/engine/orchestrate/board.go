@@ -95,8 +95,8 @@ func (m *Machine) statusInput() status.Input {
 		Seen: m.eval.seen, Pulse: m.eval.pulse, OfferFault: m.eval.offer.fault, Decision: m.run.decision, Hold: m.run.hold, Now: m.deps.Now(),
 		Monitor: m.run.monitor, Blobs: m.deps.Blobs, Inherited: m.run.inherited, CanaryRunning: m.canary.running, CanaryError: m.canary.startError}
 	in.Config.Windows = m.windows()
-	if approvers := m.approvers.Load(); approvers != nil {
-		in.Config.Approvers = *approvers
+	if grants := m.deps.Grants(); grants != nil {
+		in.Config.Approvers = grants.Approvers()
 	}
 	if m.deps.Mirror != nil {
 		in.MirrorBehind = m.deps.Mirror()
@@ -154,6 +154,3 @@ func (b *board) replace(e *edition) {
 		}
 	}
 }
-
-// SetApprovers replaces the names that the status shows as able to approve.
-func (m *Machine) SetApprovers(names []string) { m.approvers.Store(&names) }

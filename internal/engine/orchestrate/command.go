@@ -1,6 +1,7 @@
 package orchestrate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -35,6 +36,7 @@ type Command struct {
 	Actor     string
 	From      string      // the address that a known person's command came from
 	Role      config.Role // of a known person; empty: all rights
+	Grant     string      // identifies the credential that gave the role
 	Digest    string
 	Confirm   string // the migration's name, typed
 	Accept    string // availability gate accepted with Reason
@@ -135,7 +137,7 @@ func (c *commander) command(r request) {
 		c.answer(r, refuse("journal", 3, "blocked: journal: %v; restart the service when its data directory is writable again", c.rec.broken))
 		return
 	}
-	if err := c.refuseWithoutLock(r.Verb); err != nil {
+	if err := cmp.Or(c.refuseRevoked(r), c.refuseWithoutLock(r.Verb)); err != nil {
 		c.answer(r, err)
 		return
 	}

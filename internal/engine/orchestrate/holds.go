@@ -138,7 +138,7 @@ func (x *runner) startScheduled(p plan.Plan) bool {
 	if s.Digest != p.Digest {
 		return x.cancelApproval(record.Unscheduled{Why: "the plan has changed since it was approved"})
 	}
-	return x.approve(x.eval.offer.built, Command{Actor: s.By, From: s.From, Confirm: s.Confirmed})
+	return x.approve(x.eval.offer.built, Command{Actor: s.By, From: s.From, Grant: s.Grant, Confirm: s.Confirmed})
 }
 
 // expireSchedule cancels an approval whose chosen time has been missed.
@@ -189,7 +189,7 @@ func (c *commander) checkTwoApprovers(r request, p plan.Plan) error {
 func (c *commander) startOrSchedule(r request, built *planner.Built, notAfter time.Time) error {
 	p := built.Plan
 	if c.run.planHold(p, r.At) != nil {
-		return c.note(r, record.KindScheduled, record.Body{Scheduled: &record.Scheduled{Plan: p.Called(), Digest: p.Digest, Confirmed: r.Confirm,
+		return c.note(r, record.KindScheduled, record.Body{Grant: r.Grant, Scheduled: &record.Scheduled{Plan: p.Called(), Digest: p.Digest, Confirmed: r.Confirm,
 			First: c.rec.firstApproval(p, r.Command), NotBefore: r.At, NotAfter: notAfter}})
 	}
 	if !c.run.approve(built, r.Command) {

@@ -108,6 +108,8 @@ type Deps struct {
 	// TryAgain is told of a retry, before anything is tried: what was refused a
 	// moment ago may go now. Nil is told nothing.
 	TryAgain func()
+	// Grants returns the valid credentials, or nil if none can be revoked, as in a rehearsal.
+	Grants func() *config.Grants
 	// Predecessor has ended with ErrReplace, or is nil. Its subscribers and commands reach this machine.
 	Predecessor *Machine
 	// Series keeps the series over a restart; nil: each start begins them anew.
@@ -157,8 +159,6 @@ type Machine struct {
 	proposal  atomic.Pointer[Proposal]
 	fit       proposalFit
 
-	approvers atomic.Pointer[[]string] // nil until a reload
-
 	commands chan request
 	drain    chan struct{}
 }
@@ -166,6 +166,9 @@ type Machine struct {
 func newMachine(cfg config.Migration, deps Deps) *Machine {
 	if deps.Failpoint == nil {
 		deps.Failpoint = func(Boundary, plan.Action) {}
+	}
+	if deps.Grants == nil {
+		deps.Grants = func() *config.Grants { return nil }
 	}
 	if deps.Fleet == nil {
 		deps.Fleet = alone{}

@@ -80,6 +80,7 @@ func (x *runner) decide(ctx context.Context) {
 	for range maxDecisionsPerEvent {
 		x.finishCancellation()
 		x.expireSchedule()
+		x.cancelRevoked()
 		x.eval.judge()
 		x.cancelPending()
 		x.inherited = x.inherited && x.rec.state.Section() == plan.HandoverSection

@@ -173,7 +173,7 @@ func (t *builder) addNotice(e record.Event) {
 			t.addEvent(e, Said, "", "withdrew the first approval")
 			return
 		}
-		t.addEvent(e, Said, "the plan has changed", "the first approval is no longer valid")
+		t.addEvent(e, Said, cmp.Or(b.Lapsed.Why, "the plan has changed"), "the first approval is no longer valid")
 	case record.KindScheduled:
 		t.addEvent(e, Said, "", "approved %q for a later start (digest %.8s)", catalog.Title(b.Scheduled.Plan), b.Scheduled.Digest)
 	case record.KindUnscheduled:

@@ -102,7 +102,7 @@ func (s *State) apply(e Event) error {
 		return with(e.Body.Rehearsed, func(r gates.Rehearsal) error { s.Rehearsals = append(s.Rehearsals, r); return nil })
 	case KindAgreed:
 		return with(e.Body.Agreed, func(a Agreed) error {
-			s.Agreed = &Agreement{Agreed: a, By: e.Actor, From: e.Body.From, At: e.Time}
+			s.Agreed = &Agreement{Agreed: a, By: e.Actor, From: e.Body.From, Grant: e.Body.Grant, At: e.Time}
 			return nil
 		})
 	case KindLapsed:
@@ -237,7 +237,7 @@ func (s *State) approve(a Approved, e Event) {
 	if s.Suspended = nil; a.Plan.Suspends() {
 		s.suspend(a)
 	}
-	s.Run = &Run{Plan: a.Plan.WithSections(), Approved: e.Time, Actor: e.Actor, TwoApprovers: a.First != nil, NotPreferred: a.NotPreferred,
+	s.Run = &Run{Plan: a.Plan.WithSections(), Approved: e.Time, Actor: e.Actor, Approvers: a.First.Approvers(Approver{e.Actor, e.Body.From, e.Body.Grant}), NotPreferred: a.NotPreferred,
 		Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]ActionState{}, Unanswered: map[string]time.Time{}}
 	if s.Suspended != nil && s.Suspended.Run != nil { // its open step needs them after a restart of the service
 		s.Run.Cursors = s.Suspended.Run.Cursors

@@ -95,6 +95,7 @@ type Body struct {
 	// From is the address of the person whose name is the entry's actor, where
 	// people are known by tokens of their own.
 	From      string           `json:"from,omitempty"`
+	Grant     string           `json:"grant,omitempty"`     // identifies the credential of an approval
 	Fleet     bool             `json:"fleet,omitempty"`     // a pause or a withdrawal for a whole wave or fleet
 	RevertTo  cluster.Phase    `json:"revert_to,omitempty"` // a pause for a revert to this target
 	Bound     *Bound           `json:"bound,omitempty"`

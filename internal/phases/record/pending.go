@@ -35,5 +35,5 @@ func (a Agreed) Target() cluster.Phase {
 	return a.Phase
 }
 
-// Withdrawn reports whether an operator canceled the approval. Otherwise, its plan changed.
-func (l Lapsed) Withdrawn() bool { return l.Now == "" }
+// Withdrawn reports whether an operator canceled the approval.
+func (l Lapsed) Withdrawn() bool { return l.Now == "" && l.Why == "" }

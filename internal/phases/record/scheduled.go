@@ -18,9 +18,10 @@ type Scheduled struct {
 // Schedule is that approval with who gave it.
 type Schedule struct {
 	Scheduled
-	By   string
-	From string
-	At   time.Time
+	By    string
+	From  string
+	Grant string
+	At    time.Time
 }
 
 // Unscheduled cancels it, or any other UnusedApproval.
@@ -41,7 +42,7 @@ type Cancellation struct {
 // schedule lifts a pause and a block, as the start of a plan does.
 func (s *State) schedule(e Event) error {
 	return with(e.Body.Scheduled, func(a Scheduled) error {
-		s.Scheduled = &Schedule{Scheduled: a, By: e.Actor, From: e.Body.From, At: e.Time}
+		s.Scheduled = &Schedule{Scheduled: a, By: e.Actor, From: e.Body.From, Grant: e.Body.Grant, At: e.Time}
 		s.Agreed, s.Canceled, s.Blocked, s.Paused = nil, nil, nil, false
 		return nil
 	})

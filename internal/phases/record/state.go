@@ -129,9 +129,9 @@ type Run struct {
 	Settled []int32
 	// Loads are those of the finished adaptive batches.
 	Loads []BatchLoad
-	// TwoApprovers and NotAfter describe the approval, which is checked again while the plan is Uncommitted.
-	TwoApprovers bool
-	NotAfter     time.Time
+	// Approvers and NotAfter describe the approval, which is checked again while the plan is Uncommitted.
+	Approvers []Approver
+	NotAfter  time.Time
 
 	Plan         plan.Plan
 	Approved     time.Time

@@ -12,6 +12,7 @@ import (
 // UnusedApproval is an approval of a forward plan that has not changed the cluster yet.
 type UnusedApproval struct {
 	Plan, Digest string
+	Approvers    []Approver
 	// Irreversible is true if the plan cannot be reverted, so that a fault must cancel the approval.
 	Irreversible bool
 	// Single is true if the plan would proceed on the approval of one user.
@@ -24,11 +25,12 @@ type UnusedApproval struct {
 func (s State) UnusedApproval() (a UnusedApproval) {
 	switch {
 	case s.Scheduled != nil:
-		a = UnusedApproval{Plan: s.Scheduled.Plan, Digest: s.Scheduled.Digest, Single: s.Scheduled.First == nil, NotAfter: s.Scheduled.NotAfter}
+		a = UnusedApproval{Plan: s.Scheduled.Plan, Digest: s.Scheduled.Digest, Single: s.Scheduled.First == nil, NotAfter: s.Scheduled.NotAfter,
+			Approvers: s.Scheduled.First.Approvers(Approver{s.Scheduled.By, s.Scheduled.From, s.Scheduled.Grant})}
 	case s.Uncommitted():
-		a = UnusedApproval{Plan: s.Run.Plan.Called(), Digest: s.Run.Plan.Digest, Single: !s.Run.TwoApprovers, NotAfter: s.Run.NotAfter}
+		a = UnusedApproval{Plan: s.Run.Plan.Called(), Digest: s.Run.Plan.Digest, Single: len(s.Run.Approvers) < 2, Approvers: s.Run.Approvers, NotAfter: s.Run.NotAfter}
 	case s.Agreed != nil && !s.Agreed.Revert:
-		a = UnusedApproval{Plan: s.Agreed.Plan, Digest: s.Agreed.Digest}
+		a = UnusedApproval{Plan: s.Agreed.Plan, Digest: s.Agreed.Digest, Approvers: s.Agreed.Approvers()}
 	default:
 		return a
 	}

@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -33,12 +34,12 @@ func lookup(claims claimSet, path string) any {
 // role that any source grants.
 func (p *Provider) user(sources []claimSet) (config.User, error) {
 	var name string
-	best := -1
+	best, roles := -1, *cmp.Or(p.roles.Load(), &p.cfg.Roles)
 	for _, claims := range sources {
 		if name == "" {
 			name, _ = lookup(claims, p.cfg.Name).(string)
 		}
-		for _, r := range p.cfg.Roles {
+		for _, r := range roles {
 			if claimContains(lookup(claims, p.cfg.Claim), r.Value) {
 				best = max(best, slices.Index(config.Roles(), r.Role))
 			}
@@ -52,6 +53,8 @@ func (p *Provider) user(sources []claimSet) (config.User, error) {
 		return config.User{}, &RefusedError{fmt.Sprintf("the provider's claim %q is not a valid user name: %q", p.cfg.Name, sanitize.Line(name))}
 	case p.cfg.Name == "email" && slices.ContainsFunc(sources, emailUnverified):
 		return config.User{}, &RefusedError{name + " is an email address that the provider has not verified"}
+	case len(roles) == 0:
+		return config.User{}, &RefusedError{"a reload has disabled logins, because service.login was changed, removed or unreadable: check the service log"}
 	case best < 0:
 		return config.User{}, &RefusedError{fmt.Sprintf("%s has no role: none of the values of the claim %q is listed in service.login.roles", name, p.cfg.Claim)}
 	}

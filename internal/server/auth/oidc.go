@@ -37,6 +37,7 @@ type Provider struct {
 	log       *slog.Logger
 	transport http.RoundTripper
 
+	roles      atomic.Pointer[[]config.LoginRole] // replaces cfg.Roles after a reload
 	discovery  singleflight.Group
 	discovered atomic.Pointer[oidc.Provider]
 }
@@ -45,6 +46,9 @@ type Provider struct {
 func NewProvider(cfg config.Login, callback string, log *slog.Logger) *Provider {
 	return &Provider{cfg: cfg, callback: callback, log: log, transport: http.DefaultTransport}
 }
+
+// SetRoles replaces the roles of later logins.
+func (p *Provider) SetRoles(roles []config.LoginRole) { p.roles.Store(&roles) }
 
 // Attempt is the state that a browser stores between the redirect to the provider and the callback.
 type Attempt struct {

@@ -78,6 +78,8 @@ type Options struct {
 	Pages  config.Service // where people log in on the page
 	Log    *slog.Logger
 	Now    func() time.Time // nil is time.Now
+	// AuthRequired keeps authentication on although every user has been revoked.
+	AuthRequired bool
 	// DataDir keeps sessions across restarts; empty: they are kept in memory.
 	DataDir string
 	// Messages says how those to people fared, for the metrics; nil: nobody is told.
@@ -149,7 +151,7 @@ func New(s Service, o Options) (*Server, error) {
 		return nil, fmt.Errorf("listen address %q: %w", o.Listen, err)
 	}
 	local := loopback(host)
-	door := newAuthenticator(o.Token, o.Users, o.Now, o.Log)
+	door := newAuthenticator(o.Token, config.Grants{Users: o.Users, Login: o.Pages.Login, Required: o.AuthRequired}, o.Now, o.Log)
 	if !local && door.open() && o.Pages.Login == nil {
 		return nil, &ExposedError{o.Listen}
 	}

@@ -22,13 +22,10 @@ import (
 // caller identifies the sender of a request. The zero value is a client that has the service token
 // or needs no token. It has all permissions, and its self-reported name is trusted.
 type caller struct {
-	name string
-	role config.Role // empty grants all permissions
+	name  string
+	role  config.Role // empty grants all permissions
+	grant string      // see config.Grants
 }
-
-// serviceTokenActor is the journal's actor name for the service token when users have individual
-// tokens.
-const serviceTokenActor = "MIGRATOR_TOKEN"
 
 // maxCachedTokens bounds the cache of valid tokens.
 const maxCachedTokens = 4096
@@ -37,6 +34,8 @@ const maxCachedTokens = 4096
 type authenticator struct {
 	serviceToken config.Secret
 	users        *auth.Users
+	grants       config.Grants
+	policy       string // of valid sessions
 	limiter      tokenLimiter
 	now          func() time.Time
 	log          *slog.Logger
@@ -47,12 +46,14 @@ type authenticator struct {
 	cache map[[sha256.Size]byte]caller // keyed by address and token, so that bcrypt runs only once
 }
 
-func newAuthenticator(serviceToken config.Secret, users []config.User, now func() time.Time, log *slog.Logger) *authenticator {
-	return &authenticator{serviceToken: serviceToken, users: auth.NewUsers(users), now: now, log: log, replaced: make(chan struct{}), limiter: tokenLimiter{clients: map[string]*clientFailures{}}, cache: map[[sha256.Size]byte]caller{}}
+func newAuthenticator(serviceToken config.Secret, g config.Grants, now func() time.Time, log *slog.Logger) *authenticator {
+	return &authenticator{serviceToken: serviceToken, grants: g, policy: policyOf(g.Login), users: auth.NewUsers(g.Users), now: now, log: log, replaced: make(chan struct{}), limiter: tokenLimiter{clients: map[string]*clientFailures{}}, cache: map[[sha256.Size]byte]caller{}}
 }
 
 // open reports whether token authentication is disabled.
-func (d *authenticator) open() bool { return d.serviceToken.Empty() && !d.users.Any() }
+func (d *authenticator) open() bool {
+	return d.serviceToken.Empty() && !d.users.Any() && !d.grants.Required
+}
 
 // authenticate returns the owner of a token. An address that sends too many invalid tokens is rate
 // limited. Tokens already verified from that address are exempt, so that guessing cannot lock out
@@ -80,7 +81,7 @@ func (d *authenticator) verifyToken(token string) (caller, bool) {
 	have, want := sha256.Sum256([]byte(token)), sha256.Sum256([]byte(d.serviceToken.Reveal()))
 	if !d.serviceToken.Empty() && subtle.ConstantTimeCompare(have[:], want[:]) == 1 {
 		if d.users.Any() {
-			return caller{name: serviceTokenActor}, true
+			return caller{name: config.ServiceTokenUser}, true
 		}
 		return caller{}, true
 	}
@@ -88,7 +89,7 @@ func (d *authenticator) verifyToken(token string) (caller, bool) {
 		return caller{}, false
 	}
 	user, ok := d.users.Authenticate(token)
-	return caller{name: user.Name, role: user.Role}, ok
+	return caller{name: user.Name, role: user.Role, grant: user.Grant()}, ok
 }
 
 func (d *authenticator) cachedUser(key [sha256.Size]byte) (caller, bool) {
@@ -114,15 +115,16 @@ func (s *Server) token(next echo.HandlerFunc) echo.HandlerFunc {
 		if s.allowsAnonymous(c.Request().URL.Path) {
 			return next(c)
 		}
-		if sess := s.sessions.of(c.Request()); sess != nil {
+		door := s.door.Load()
+		if sess := s.sessions.of(c.Request()); sess != nil && door.grants.Login != nil && sess.Policy == door.policy {
+			c.Set(callerKey, caller{name: sess.Name, role: sess.Role, grant: door.grants.Login.Grant(sess.Role)})
 			return s.inSession(c, sess, next)
 		}
 		credential, ok := requestToken(c.Request())
 		if ok {
-			identity, valid, wait := s.door.Load().authenticate(c.RealIP(), credential)
+			identity, valid, wait := door.authenticate(c.RealIP(), credential)
 			if valid {
-				c.Set(callerKey, identity)
-				return next(c)
+				return s.withToken(c, door, identity, next)
 			}
 			if wait > 0 {
 				return rateLimitProblem(c, wait)

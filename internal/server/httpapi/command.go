@@ -81,7 +81,7 @@ func (s *Server) command(verb orchestrate.Verb) echo.HandlerFunc {
 		if err := unread(before, o); err != nil {
 			return err
 		}
-		err = m.Do(ctx, orchestrate.Command{Verb: verb, Actor: actor(c, o), From: from(c), Role: callerOf(c).role, Digest: o.Digest, Confirm: o.Confirm, Accept: o.Accept, Skip: o.Skip, Reason: o.Reason, Kind: o.Kind, Node: o.Node, Nodes: o.Nodes, To: cluster.Phase(o.To), Rehearsal: o.Rehearsal, At: o.At})
+		err = m.Do(ctx, orchestrate.Command{Verb: verb, Actor: actor(c, o), From: from(c), Role: callerOf(c).role, Grant: callerOf(c).grant, Digest: o.Digest, Confirm: o.Confirm, Accept: o.Accept, Skip: o.Skip, Reason: o.Reason, Kind: o.Kind, Node: o.Node, Nodes: o.Nodes, To: cluster.Phase(o.To), Rehearsal: o.Rehearsal, At: o.At})
 		if err != nil {
 			return err
 		}

@@ -117,7 +117,7 @@ func (s *Server) dispatch(c echo.Context, claimedActor string, commands []addres
 	each := make([]waves.Result, len(commands))
 	var wg sync.WaitGroup
 	for i, a := range commands {
-		a.Fleet, a.Actor, a.From, a.Role = true, actor(c, order{Actor: claimedActor}), from(c), callerOf(c).role
+		a.Fleet, a.Actor, a.From, a.Role, a.Grant = true, actor(c, order{Actor: claimedActor}), from(c), callerOf(c).role, callerOf(c).grant
 		wg.Go(func() { each[i] = s.deliver(ctx, a) })
 	}
 	wg.Wait()

@@ -154,7 +154,7 @@ func TestOpenAPI_ListsEveryResponse(t *testing.T) {
 				ctx, cancel := context.WithCancel(t.Context())
 				cancel() // ends streams and long polls at once
 				s.service = one{m}
-				s.SetUsers(s.opts.Users)
+				s.SetGrants(s.door.Load().grants)
 				e := exchange{m, s, httptest.NewRequestWithContext(ctx, method, at, strings.NewReader(`{"digest":"d1"}`))}
 				bearer("s3cret")(e.r)
 				arrange(e)

@@ -1,25 +1,47 @@
 package httpapi
 
 import (
-	"errors"
+	"context"
+	"net/http"
 
+	"github.com/labstack/echo/v4"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"migrator/internal/config"
 )
 
-// CheckUsers rejects users that SetUsers must not get.
-func (s *Server) CheckUsers(users []config.User) error {
-	if len(users) == 0 && !s.door.Load().open() && s.opts.Token.Empty() && s.opts.Pages.Login == nil {
-		return errors.New("no user would be left, which turns authentication off; that requires a restart")
+// SetGrants replaces the users and the roles of logins. Event streams end, so that their clients
+// authenticate again and follow added clusters.
+func (s *Server) SetGrants(g config.Grants) {
+	if g.Login != nil {
+		s.sessions.provider.SetRoles(g.Login.Roles)
 	}
-	return nil
+	door := newAuthenticator(s.opts.Token, g, s.opts.Now, s.opts.Log)
+	close(s.door.Swap(door).replaced)
+	s.sessions.store.setPolicy(door.policy)
 }
 
-// SetUsers replaces the users. Event streams end, so that their clients authenticate again
-// and follow added clusters.
-func (s *Server) SetUsers(users []config.User) {
-	close(s.door.Swap(newAuthenticator(s.opts.Token, users, s.opts.Now, s.opts.Log)).replaced)
+// withToken runs a request as a token's user. A read, such as a long poll, ends when the token is revoked.
+func (s *Server) withToken(c echo.Context, door *authenticator, who caller, next echo.HandlerFunc) error {
+	c.Set(callerKey, who)
+	if c.Request().Method != http.MethodGet || who.grant == "" {
+		return next(c)
+	}
+	ctx, cancel := context.WithCancelCause(c.Request().Context())
+	defer cancel(nil)
+	go func() {
+		for door.grants.Allows(who.name, who.grant, who.role) {
+			select {
+			case <-ctx.Done():
+				return
+			case <-door.replaced:
+				door = s.door.Load()
+			}
+		}
+		cancel(errSessionEnded)
+	}()
+	c.SetRequest(c.Request().WithContext(ctx))
+	return next(c)
 }
 
 // Reloaded records the result of a reload for the metrics.

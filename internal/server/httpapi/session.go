@@ -64,7 +64,7 @@ func newSessions(o Options, public publicURL) *sessions {
 	}
 	if cfg := o.Pages.Login; cfg != nil {
 		s.provider = auth.NewProvider(*cfg, o.Pages.URL+callbackPath, o.Log)
-		s.store.policy = policyOf(*cfg)
+		s.store.policy = policyOf(cfg)
 	}
 	s.store.load()
 	return s
@@ -81,10 +81,9 @@ func (s *sessions) of(r *http.Request) *session {
 	return nil
 }
 
-// inSession runs a request as the session's user. A read, such as an event stream
+// inSession runs a request within a session. A read, such as an event stream
 // or a long poll, ends with the session; a command that was accepted completes.
 func (s *Server) inSession(c echo.Context, sess *session, next echo.HandlerFunc) error {
-	c.Set(callerKey, caller{name: sess.Name, role: sess.Role})
 	if c.Request().Method != http.MethodGet {
 		return next(c)
 	}
@@ -154,6 +153,7 @@ func (s *Server) loggedIn(c echo.Context) error {
 	if len(parts) != 3 {
 		return loginProblem(auth.ErrUnknownAttempt)
 	}
+	policy := s.door.Load().policy
 	user, err := s.finishLogin(c, auth.Attempt{State: state, Nonce: parts[0], Verifier: parts[1]})
 	if err != nil {
 		s.opts.Log.Info("login failed", "address", c.RealIP(), "reason", err.Error())
@@ -165,8 +165,12 @@ func (s *Server) loggedIn(c echo.Context) error {
 			return err
 		}
 	}
+	cookie := s.sessions.store.create(user)
+	if s.door.Load().policy != policy {
+		return loginProblem(&auth.RefusedError{Why: "the roles were reloaded during this login: log in again"})
+	}
 	s.opts.Log.Info("logged in", "person", user.Name, "role", string(user.Role), "address", c.RealIP())
-	s.setSessionCookie(c, s.sessions.store.create(user))
+	s.setSessionCookie(c, cookie)
 	return s.redirect(c, http.StatusFound, safeReturnPath(parts[2]))
 }
 

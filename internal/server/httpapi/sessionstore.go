@@ -48,8 +48,11 @@ type sessionStore struct {
 }
 
 // policyOf is a digest of the settings that decide who gets which role. A session
-// that was granted under other settings does not survive the restart.
-func policyOf(cfg config.Login) string {
+// that was granted under other settings ends at the reload or restart.
+func policyOf(cfg *config.Login) string {
+	if cfg == nil {
+		return ""
+	}
 	return hashOf(fmt.Sprintf("%q %q %q %q %q", cfg.Issuer, cfg.ClientID, cfg.Name, cfg.Claim, cfg.Roles))
 }
 
@@ -143,6 +146,21 @@ func (s *sessionStore) logout(name string) (err error) {
 		}
 	}
 	return err
+}
+
+// setPolicy ends the sessions that were granted under another policy.
+func (s *sessionStore) setPolicy(policy string) {
+	s.disk.Lock()
+	defer s.disk.Unlock()
+	s.policy = policy
+	for key, one := range s.all {
+		if one.Policy == policy {
+			continue
+		}
+		if err := s.remove(key); err != nil {
+			s.log.Warn("cannot delete a revoked session", "error", err.Error())
+		}
+	}
 }
 
 func (s *sessionStore) all(yield func(string, *session) bool) {

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -55,6 +56,7 @@ func TestActor_IsTokenOwnerRegardlessOfRequest(t *testing.T) {
 		}
 	}
 	otto := orchestrate.Command{Verb: orchestrate.Pause, Actor: "otto", From: "192.0.2.1", Role: config.Operator}
+	otto.Grant = s.opts.Users[slices.IndexFunc(s.opts.Users, func(u config.User) bool { return u.Name == "otto" })].Grant()
 	want := []orchestrate.Command{otto, otto, {Verb: orchestrate.Pause, Actor: "MIGRATOR_TOKEN", From: "192.0.2.1"}}
 	if diff := cmp.Diff(want, m.commands()); diff != "" {
 		t.Errorf("commands (-want +got):\n%s", diff)

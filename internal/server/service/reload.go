@@ -38,7 +38,7 @@ type reloaded struct {
 	err error
 }
 
-// Reload adds clusters, and replaces the receivers, the approvers, the change windows and max_rolling
+// Reload adds clusters, and replaces the receivers, the change windows and max_rolling
 // at once. A migration applies its other changes between two steps. After an error, nothing has changed.
 func (s *Service) Reload(file config.File) (Changes, error) {
 	for _, m := range file.Migrations {
@@ -102,7 +102,7 @@ func (s *Service) reload(l *runState, file *config.File) reloaded {
 		c.Pending = append(c.Pending, "the removal of "+name)
 	}
 	var shared []string
-	if was, now := s.opts.File.Service, file.Service; was.URL != now.URL || !reflect.DeepEqual(was.Login, now.Login) || !slices.Equal(was.TrustedProxies, now.TrustedProxies) {
+	if was, now := s.opts.File.Service, file.Service; was.URL != now.URL || was.Login.NeedsRestart(now.Login) || !slices.Equal(was.TrustedProxies, now.TrustedProxies) {
 		const keys = "service.url, service.login or service.trusted_proxies"
 		c.Pending, shared = append(c.Pending, keys), []string{"The change to " + keys + afterRestart + "."}
 	}
@@ -139,7 +139,6 @@ func (r *running) configure() {
 		hold = "migrations.yaml has changes to this cluster that are not in effect yet"
 	}
 	r.machine.Reconfigure(r.windows, hold)
-	r.machine.SetApprovers(r.approvers)
 	r.machine.Propose(r.proposal)
 }
 
@@ -153,7 +152,7 @@ func (s *Service) update(l *runState, r *running, m config.Migration) {
 	if !slices.Equal(r.cfg.After, m.After) {
 		r.needsRestart("the change to `after` in migrations.yaml")
 	}
-	m.After, r.windows, r.approvers = r.cfg.After, m.Windows, m.Approvers
+	m.After, r.windows = r.cfg.After, m.Windows
 	if changes := r.cfg.Changes(m); len(changes) > 0 {
 		r.proposal.Next, r.proposal.Changes = &m, strings.Join(changes, ", ")
 	}

@@ -33,7 +33,7 @@ func (s *Service) replace(l *runState, old *running) error {
 	if err := old.close(); err != nil {
 		s.log.Warn("cannot close the previous connections", "cluster", old.cfg.Name, "error", err.Error())
 	}
-	r.receivers, r.windows, r.approvers, r.hold, r.proposal.Others = old.receivers, old.windows, old.approvers, old.hold, notes
+	r.receivers, r.windows, r.hold, r.proposal.Others = old.receivers, old.windows, old.hold, notes
 	r.teller.Store(old.teller.Load())
 	r.configure()
 	s.mu.Lock()

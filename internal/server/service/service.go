@@ -39,6 +39,8 @@ type Options struct {
 	Failpoint func(orchestrate.Boundary, plan.Action) // nil outside tests
 	// Rejected means that File is outdated, because the current one is invalid. See ReloadRejected.
 	Rejected bool
+	// Grants returns the valid credentials; nil: approvals are never revoked.
+	Grants func() *config.Grants
 	// Reread returns the last valid configuration to a standby; nil: File never changes.
 	Reread func() config.File
 	// Hangups each make a standby call Reread.
@@ -90,7 +92,6 @@ type running struct {
 	// These belong to Run.
 	receivers    config.Notify
 	windows      *config.Windows
-	approvers    []string
 	member       *fleet.Member
 	proposal     orchestrate.Proposal
 	hold         string // why no plan starts unattended, apart from the proposal
@@ -120,7 +121,7 @@ func (s *Service) add(file config.File, migrations []config.Migration) ([]*runni
 			return nil, err
 		}
 		m = file.WithDefaultPage(m)
-		r.receivers, r.windows, r.approvers = m.Notify, m.Windows, m.Approvers
+		r.receivers, r.windows = m.Notify, m.Windows
 		r.teller.Store(notify.New(m, s.dataDir, s.log))
 		added = append(added, r)
 	}
@@ -160,6 +161,7 @@ func (s *Service) open(m config.Migration, member *fleet.Member, predecessor *or
 		Blobs: s.store.Blobs(), Canary: r.canary, Log: o.Log, Now: time.Now, Failpoint: o.Failpoint, TryAgain: remote.TryAgain, StaysOff: survey.StaysOff,
 		Series:      seriesStore{s.store, m.Name},
 		Claim:       func(id string) error { return s.claim(id, m.Name) },
+		Grants:      o.Grants,
 		Lock:        r.driver,
 		Fleet:       member,
 		Predecessor: predecessor,

@@ -48,7 +48,7 @@ func (s *Service) openConnected(m config.Migration, member *fleet.Member, predec
 	deps := s.connect(m, b.Read, s.store.Blobs())
 	deps.Journal, deps.Series, deps.Blobs, deps.Log, deps.Now, deps.Failpoint = b, seriesStore{s.store, m.Name}, s.store.Blobs(), cmp.Or(deps.Log, s.log), time.Now, s.opts.Failpoint
 	deps.Claim, deps.Mirror = func(id string) error { return s.claim(id, m.Name) }, s.mirrorBehind
-	deps.Predecessor, deps.Fleet = predecessor, member
+	deps.Predecessor, deps.Fleet, deps.Grants = predecessor, member, s.opts.Grants
 	machine, err := orchestrate.NewOrBroken(m, deps)
 	if err != nil {
 		return nil, fmt.Errorf("migration %s: %w", m.Name, err)

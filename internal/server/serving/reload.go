@@ -16,31 +16,33 @@ func reloadOnSignal(ctx context.Context, svc *service.Service, server *httpapi.S
 			return
 		case <-o.Hangups:
 		}
-		changes, err := reload(svc, server, o)
-		server.Reloaded(err == nil)
-		if err != nil {
-			svc.ReloadRejected()
-			o.Log.Error("the configuration was rejected; the previous one is still in use, and scheduled plans wait for a successful reload", "error", err.Error())
-			continue
-		}
-		o.Log.Info("configuration reloaded", "added", strings.Join(changes.Added, ", "))
-		if len(changes.Pending) > 0 {
-			o.Log.Warn("some changes take effect only after a restart", "changes", strings.Join(changes.Pending, "; "))
-		}
+		reload(svc, server, o.Configuration)
 	}
 }
 
-func reload(svc *service.Service, server *httpapi.Server, o Options) (service.Changes, error) {
-	file, users, err := o.Load()
+func reload(svc *service.Service, server *httpapi.Server, c *Configuration) {
+	revoked := c.revoke()
+	if revoked != "" {
+		server.SetGrants(*c.Grants())
+		c.Log.Warn("access revoked", "revoked", revoked)
+	}
+	var changes service.Changes
+	file, users, err := c.load()
 	if err == nil {
-		err = server.CheckUsers(users)
+		changes, err = svc.Reload(file)
 	}
 	if err != nil {
-		return service.Changes{}, err
+		svc.ReloadRejected()
+		server.Reloaded(false)
+		c.reject("", revoked, err)
+		return
 	}
-	changes, err := svc.Reload(file)
-	if err == nil {
-		server.SetUsers(users)
+	file.Service.Login = c.Grants().Login.WithRolesOf(file.Service.Login) // its other keys need a restart
+	c.Accept(file, users)
+	server.SetGrants(*c.Grants())
+	server.Reloaded(true)
+	c.Log.Info("configuration reloaded", "added", strings.Join(changes.Added, ", "))
+	if len(changes.Pending) > 0 {
+		c.Log.Warn("some changes take effect only after a restart", "changes", strings.Join(changes.Pending, "; "))
 	}
-	return changes, err
 }

@@ -50,9 +50,11 @@ func TestReloadOnSignal_ReportsInTheLogAndTheMetrics(t *testing.T) {
 		} {
 			var log strings.Builder
 			hangups := make(chan os.Signal)
-			go reloadOnSignal(ctx, svc, server, Options{Hangups: hangups, Log: slog.New(slog.NewTextHandler(&log, nil)), Load: func() (config.File, []config.User, error) {
+			c := &Configuration{Log: slog.New(slog.NewTextHandler(&log, nil)), Load: func() (config.File, []config.User, error) {
 				return config.File{Migrations: []config.Migration{sim.Migration()}}, nil, tt.err
-			}})
+			}}
+			c.Accept(config.File{}, nil)
+			go reloadOnSignal(ctx, svc, server, Options{Hangups: hangups, Configuration: c})
 			hangups <- syscall.SIGHUP
 			synctest.Wait()
 			if !strings.Contains(log.String(), tt.logged) {

@@ -26,11 +26,9 @@ type Options struct {
 	Log       *slog.Logger
 	Simulator httpapi.Simulator // nil outside the demo
 	Listening func(url string)  // called once the API can be asked
-	// Hangups each reload the configuration with Load; nil: it is never reloaded.
-	Hangups <-chan os.Signal
-	Load    func() (config.File, []config.User, error)
-	// Rejected means that the service starts with an outdated configuration.
-	Rejected bool
+	// Configuration replaces Users and Pages. Each of the Hangups reloads it. Both may be nil.
+	Configuration *Configuration
+	Hangups       <-chan os.Signal
 }
 
 // ErrCutShort ends the process while nodes may be down by our hand.
@@ -40,14 +38,19 @@ var ErrCutShort = errors.New("terminated by a second signal: the outcome of the 
 // end: the first lets open batches come back, a second one cuts short. It
 // closes the service.
 func Run(ctx context.Context, svc *service.Service, o Options) error {
-	server, err := httpapi.New(httpapi.Of(svc), httpapi.Options{Listen: o.Listen, Token: o.Token, Users: o.Users, Pages: o.Pages, DataDir: svc.DataDir(), Log: o.Log, Messages: svc.Messages, Quorums: svc.Quorums, Snapshot: svc.Snapshot, Simulator: o.Simulator})
+	api := httpapi.Options{Listen: o.Listen, Token: o.Token, Users: o.Users, Pages: o.Pages, DataDir: svc.DataDir(), Log: o.Log, Messages: svc.Messages, Quorums: svc.Quorums, Snapshot: svc.Snapshot, Simulator: o.Simulator}
+	if c := o.Configuration; c != nil {
+		api.Pages = c.File.Service
+		api.Users, api.Pages.Login, api.AuthRequired = c.Grants().Users, c.Grants().Login, c.Grants().Required
+	}
+	server, err := httpapi.New(httpapi.Of(svc), api)
 	if err == nil {
 		err = server.Listen()
 	}
 	if err != nil {
 		return errors.Join(err, svc.Close())
 	}
-	server.Reloaded(!o.Rejected)
+	server.Reloaded(o.Configuration == nil || !o.Configuration.Rejected)
 	o.Listening(server.URL())
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
