@@ -98,7 +98,7 @@ func logDirsOf(ctx context.Context, node remote.Node, n config.Node) ([]string, 
 	return configgen.LogDirs(file)
 }
 
-// KeepsMigrating reports that the task restarts a controller which must not finalize the migration.
+// KeepsMigrating reports that the task starts a controller which must not finalize the migration.
 func (t Task) KeepsMigrating() bool {
-	return t.Step.Kind == plan.Roll && t.Step.Mode == cluster.KRaftMigrating
+	return t.Step.Mode == cluster.KRaftMigrating
 }
