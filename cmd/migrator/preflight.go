@@ -20,9 +20,10 @@ func newPreflightCommand() *cobra.Command {
 		Use:   "preflight [NAME] [--config FILE]",
 		Short: "check a cluster for problems that would stall the migration or lose data",
 		Long: `preflight reads the cluster, and evaluates the gates of the next plan and all findings
-("migrator findings" lists them). It changes nothing. It exits 3 if a check blocks, or if
-a check that could block cannot be evaluated. It does not check whether another service
-holds the cluster's lock. For brokers in Kubernetes, it creates and deletes trial pods.
+("migrator findings" lists them). It exits 3 if a check blocks, or if a check that could
+block cannot be evaluated. It does not check whether another service holds the cluster's
+lock. It does not change Kafka or ZooKeeper. With Kubernetes or Compose, it creates
+temporary pods, Secrets or containers.
 
 If the file has several migrations, --all without NAME checks each one, and prints what to
 fix and how long the migrations take. It exits 3 unless all are ready. --report also writes

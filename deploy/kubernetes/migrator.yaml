@@ -12,6 +12,11 @@ rules:
   - {apiGroups: [""], resources: [pods/exec], verbs: [get, create]}
   - {apiGroups: [""], resources: [pods/log, configmaps], verbs: [get]}
   - {apiGroups: [""], resources: [secrets], verbs: [get, list, create, patch, delete]}  # Helm lists its releases
+  # To fit new pods to the namespace's limits, and to check that nothing selects the labels that it requires:
+  - {apiGroups: [""], resources: [limitranges, services, replicationcontrollers], verbs: [list]}
+  - {apiGroups: [apps], resources: [replicasets, daemonsets], verbs: [list]}
+  - {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [list]}
+  - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

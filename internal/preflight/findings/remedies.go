@@ -162,7 +162,7 @@ func remedies() map[string]string {
 		"MIG375": "Bind the Role in deploy/kubernetes/migrator.yaml to migrator's user or service account.",
 		"MIG376": "Meet the requirements in kubernetes.md in the manual, and apply the controllers' manifest.",
 		"MIG377": "Turn off automated sync until the chart has the exported values. For an operator, use its own migration procedure.",
-		"MIG379": "Correct the chart's values, the Compose file or the node's `settings`. If a container fails only because of the restrictions of a trial, override this finding with `migrator gate override --gate preflight-availability --reason TEXT`.",
+		"MIG379": "Correct the chart's values, the Compose file or the node's `settings`. If Kubernetes rejects a trial pod, make room for it or exempt the label migrator/trial from the policy, and verify that a restarted broker's pod would be admitted. If a container fails only because of the restrictions of a trial, override this finding with `migrator gate override --gate preflight-availability --reason TEXT`.",
 		"MIG380": moveContainerData,
 		"MIG378": "Do not upgrade or synchronize the release until it has the values from `migrator migration export --format helm`.",
 		"MIG364": "Specify the files that Kafka's log4j.properties writes, or a command that follows the log and keeps running.",

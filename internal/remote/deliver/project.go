@@ -16,9 +16,12 @@ type object = map[string]any
 
 // project is the output of `docker compose config`. It is itself a Compose file, so $ is escaped.
 type project struct {
-	Name             string
-	Services         map[string]service
-	Volumes          map[string]struct{ Name string }
+	Name     string
+	Services map[string]service
+	Volumes  map[string]struct {
+		Name     string
+		External any
+	}
 	Secrets, Configs object
 }
 
@@ -37,6 +40,7 @@ type service struct {
 	Volumes     []mount            `json:"volumes,omitempty"`
 	Secrets     []any              `json:"secrets,omitempty"`
 	Configs     []any              `json:"configs,omitempty"`
+	restrictions
 }
 
 type mount struct {
@@ -45,6 +49,7 @@ type mount struct {
 	Target   string `json:"target"`
 	ReadOnly bool   `json:"read_only,omitempty"`
 	Volume   object `json:"volume,omitempty"`
+	Bind     object `json:"bind,omitempty"`
 }
 
 // readProject asks Compose for the node's service, with an override if there is one.
@@ -79,13 +84,16 @@ func (s service) variables() map[string]string {
 }
 
 // rejectedError is a failure that a repetition would not cure, as opposed to an unreachable host.
-type rejectedError struct{ error }
+type rejectedError struct {
+	error
+	stderr string // of docker, if that has failed
+}
 
 // docker runs a command that must succeed. name identifies the command in errors.
 func docker(ctx context.Context, host remote.Node, name string, input []byte, argv ...string) (string, error) {
 	res, err := remote.Pipe(ctx, host, argv, input, remote.MaxFile)
 	if err == nil && res.Exit != 0 {
-		err = rejectedError{fmt.Errorf("%s exited with code %d: %s", name, res.Exit, complaint(res, nil))}
+		err = rejectedError{fmt.Errorf("%s exited with code %d: %s", name, res.Exit, complaint(res, nil)), res.Stderr}
 	}
 	return res.Output(), err
 }

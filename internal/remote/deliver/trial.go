@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"path"
 	"strings"
 
@@ -34,7 +33,9 @@ type trials struct {
 	host      remote.Node
 	node      config.Node
 	clusterID string
-	programs  []string // the paths that trial.FakeJava replaces
+	programs  []string      // the paths that trial.FakeJava replaces
+	absent    []string      // see trialContainer
+	secrets   trial.Secrets // in files
 	faults    []string
 }
 
@@ -43,7 +44,7 @@ func (t *trials) run(ctx context.Context, changes []Change) error {
 	for _, change := range changes {
 		c, err := t.container(ctx, change)
 		if err == nil && t.programs == nil {
-			t.programs, err = c.programs(ctx)
+			err = t.inspect(ctx, &c)
 		}
 		if err != nil {
 			return err
@@ -61,10 +62,28 @@ func (t *trials) run(ctx context.Context, changes []Change) error {
 	return nil
 }
 
+// inspect finds the programs to replace, the mounts that do not exist yet, and the secrets in files.
+func (t *trials) inspect(ctx context.Context, c *trialContainer) (err error) {
+	for {
+		t.programs, err = c.programs(ctx)
+		if err == nil {
+			t.secrets = c.secretFiles(ctx)
+			return nil
+		}
+		source, ok := c.absentSource(err)
+		if !ok {
+			return err
+		}
+		t.absent = append(t.absent, source)
+		c.absent = t.absent
+	}
+}
+
 // container is the service as it would be after the change.
 func (t *trials) container(ctx context.Context, change Change) (trialContainer, error) {
 	o, err := planOverride(ctx, t.host, t.node.Deliver, change)
-	c := trialContainer{host: t.host, name: t.node.Deliver.Service, hostDirs: t.node.LogDirs, project: o.project, service: o.service}
+	c := trialContainer{host: t.host, name: t.node.Deliver.Service, hostDirs: t.node.LogDirs, project: o.project, service: o.service,
+		projectDir: path.Dir(t.node.Deliver.Compose[0]), absent: t.absent}
 	if err == nil {
 		c.logDirs, err = configgen.LogDirs(change.After)
 	}
@@ -101,16 +120,15 @@ func (t *trials) try(ctx context.Context, c trialContainer, one trial.Case) (fau
 	if err != nil {
 		return "", err
 	}
+	secrets := t.secrets.With(c.service.variables()).With(one.Planned)
 	if res.Exit != 0 {
-		secrets := c.service.variables()
-		maps.Copy(secrets, one.Planned)
-		return fmt.Sprintf("the container exits with code %d after %q", res.Exit, trial.Excerpt(res.Stdout+"\n"+res.Stderr, secrets)), nil
+		return "the container " + secrets.Exit(res.Exit, res.Stdout+"\n"+res.Stderr), nil
 	}
 	results, err := unpack(archive)
 	if err != nil {
 		return "", fmt.Errorf("read the results of a trial container: %w", err)
 	}
-	return one.Fault(t.clusterID, string(results[trial.ClusterIDResult]), results[trial.FileResult]), nil
+	return one.Fault(t.clusterID, string(results[trial.ClusterIDResult]), results[trial.FileResult], secrets), nil
 }
 
 // unpack returns the files of a tar archive by their base names.

@@ -10,6 +10,7 @@ func TestTrialContainer_CannotReachDataOrServices(t *testing.T) {
 	c := trialContainer{name: "kafka", logDirs: []string{"/var/lib/kafka/data", "/logs/two"}}
 	err := json.Unmarshal([]byte(`{"name": "shop", "volumes": {"segments": {"name": "shop_segments"}, "certs": {"name": "shop_certs"}},
 		"services": {"kafka": {"build": {}, "privileged": true, "pid": "host", "network_mode": "host", "ports": [{"published": "9092"}], "devices": ["/dev/sda"],
+			"cap_drop": ["ALL"], "cap_add": ["SYS_ADMIN", "CAP_CHOWN"], "security_opt": ["seccomp:unconfined", "no-new-privileges"], "read_only": true,
 			"labels": {"discovered": "yes"}, "volumes_from": ["other"], "entrypoint": [], "environment": {"A": "$$1", "UNSET": null}, "volumes": [
 			{"type": "bind", "source": "/srv/kafka/data", "target": "/var/lib/kafka"}, {"type": "volume", "source": "segments", "target": "/logs/two"},
 			{"type": "bind", "source": "/srv", "target": "/project"}, {"type": "volume", "source": "segments", "target": "/again"},
@@ -20,19 +21,37 @@ func TestTrialContainer_CannotReachDataOrServices(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.service = c.project.Services["kafka"]
-	text, err := c.definition("t")
+	text, err := c.definition(c.contained("t"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, absent := range []string{"privileged", "host", "9092", "/dev", "discovered", "other", "UNSET", "/srv/kafka", "segments", "/project", ".sock", "containerd"} {
+	for _, absent := range []string{"privileged", `host"`, "SYS_ADMIN", "unconfined", "9092", "/dev", "discovered", "other", "UNSET", "/srv/kafka", "segments", "/project", ".sock", "containerd"} {
 		if strings.Contains(string(text), absent) {
 			t.Errorf("the container has %s: %s", absent, text)
 		}
 	}
 	for _, present := range []string{`"network_mode":"none"`, `"image":"shop-kafka"`, `"entrypoint":[]`, `"A":"$$1"`, `"target":"/etc/kafka/secrets","read_only":true`,
+		`"cap_drop":["ALL"],"cap_add":["CAP_CHOWN"],"security_opt":["no-new-privileges"],"read_only":true`,
 		`"certs":{"external":true,"name":"shop_certs"}`, `"target":"/certs","read_only":true`} {
 		if !strings.Contains(string(text), present) {
 			t.Errorf("the container lacks %s: %s", present, text)
+		}
+	}
+}
+
+func TestAbsentSource_OnlyOneThatComposeWouldCreate(t *testing.T) {
+	c := trialContainer{absent: []string{"/known"}}
+	err := json.Unmarshal([]byte(`{"volumes": {"own": {"name": "p_own"}, "foreign": {"name": "foreign", "external": true}}, "services": {"kafka": {"volumes": [
+		{"type": "volume", "source": "own"}, {"type": "volume", "source": "foreign"}, {"type": "bind", "source": "/a", "bind": {}},
+		{"type": "bind", "source": "/a/strict"}, {"type": "bind", "source": "/known", "bind": {}}]}}}`), &c.project)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.service = c.project.Services["kafka"]
+	for stderr, want := range map[string]string{`external volume "p_own" not found`: "own", `external volume "foreign" not found`: "",
+		"bind source path does not exist: /a": "/a", "bind source path does not exist: /a/strict": "", "bind source path does not exist: /known": ""} {
+		if got, _ := c.absentSource(rejectedError{stderr: stderr}); got != want {
+			t.Errorf("%s: %q, want %q", stderr, got, want)
 		}
 	}
 }

@@ -56,8 +56,13 @@ func (n *Node) ControllerManifest(ctx context.Context, c Controllers) (string, e
 	}
 	metrics := inheritMonitoring(w, set.Spec.Template, c.Agents)
 	labels := object{"app.kubernetes.io/name": "kafka-controller", "app.kubernetes.io/instance": c.Name}
+	podMetadata, spec := editedMetadata(metrics.podMetadata(labels), w.optOuts()), controllerPod(w, c, labels, metrics)
+	required, err := n.admitPod(ctx, w, sampleController(podMetadata, spec, c), nil)
+	if err != nil {
+		metrics.notes = append(metrics.notes, "a dry run of these pods failed: "+err.Error())
+	}
 	resource := func(apiVersion, kind, field string, content object) object {
-		return object{"apiVersion": apiVersion, "kind": kind, "metadata": object{"name": c.Name, "namespace": n.Namespace, "labels": labels}, field: content}
+		return object{"apiVersion": apiVersion, "kind": kind, "metadata": editedMetadata(object{"name": c.Name, "namespace": n.Namespace, "labels": labels}, required), field: content}
 	}
 	claim := object{"accessModes": []string{"ReadWriteOnce"}, "resources": object{"requests": object{"storage": "10Gi"}}}
 	if claims := w.Spec.VolumeClaimTemplates; len(claims) > 0 && claims[0].Spec.StorageClassName != nil {
@@ -77,8 +82,8 @@ func (n *Node) ControllerManifest(ctx context.Context, c Controllers) (string, e
 		resource("apps/v1", "StatefulSet", "spec", object{
 			"replicas": c.Replicas, "serviceName": c.Name, "podManagementPolicy": "Parallel", "updateStrategy": object{"type": "OnDelete"},
 			"selector":             object{"matchLabels": labels},
-			"template":             object{"metadata": metrics.podMetadata(labels), "spec": controllerPod(w, c, labels, metrics)},
-			"volumeClaimTemplates": []object{{"metadata": object{"name": "metadata"}, "spec": claim}},
+			"template":             object{"metadata": editedMetadata(podMetadata, required), "spec": spec},
+			"volumeClaimTemplates": []object{{"metadata": editedMetadata(object{"name": "metadata"}, required), "spec": claim}},
 		}),
 	} {
 		document, err := toYAML(o)
@@ -88,6 +93,19 @@ func (n *Node) ControllerManifest(ctx context.Context, c Controllers) (string, e
 		text += "---\n" + document
 	}
 	return text, nil
+}
+
+func editedMetadata(m object, edits []edit) object {
+	return child(edited(object{"metadata": m}, edits), "metadata")
+}
+
+// sampleController is a pod as the controllers' StatefulSet would create it.
+func sampleController(podMetadata, spec object, c Controllers) object {
+	sample := toObject(object{"metadata": podMetadata, "spec": spec})
+	child(sample, "metadata")["generateName"] = c.Name + "-"
+	spec = child(sample, "spec")
+	spec["volumes"] = append(spec["volumes"].([]any), object{"name": "metadata", "persistentVolumeClaim": object{"claimName": "metadata"}})
+	return sample
 }
 
 func controllerPod(w workload, c Controllers, labels object, metrics podMonitoring) object {

@@ -244,7 +244,7 @@ func (m podMonitoring) ingress() (out []object) {
 
 func (m podMonitoring) comments() (text string) {
 	for _, note := range m.notes {
-		text += "# CHECK: " + sanitize.Line(note) + ".\n"
+		text += "# CHECK: " + sanitize.Cause(note) + ".\n"
 	}
 	return text
 }

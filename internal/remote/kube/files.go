@@ -50,11 +50,22 @@ func (n *Node) store(ctx context.Context, setOrPod string, data map[string][]byt
 
 func (n *Node) create(ctx context.Context, setOrPod string, data map[string][]byte) error {
 	body := object{"metadata": object{"name": secretName(setOrPod), "labels": object{"app.kubernetes.io/managed-by": "migrator"}}, "data": data}
-	return n.post(ctx, "secrets", body)
+	if err := n.post(ctx, "secrets", body); !refused(err) {
+		return err
+	}
+	w, err := n.workload(ctx)
+	if err != nil {
+		return err
+	}
+	edits, err := n.admitSecret(ctx, w, body)
+	if err != nil {
+		return err
+	}
+	return n.post(ctx, "secrets", edited(body, edits))
 }
 
 func (n *Node) post(ctx context.Context, resource string, body object) error {
-	return n.api.do(ctx, http.MethodPost, strings.TrimSuffix(n.core(resource, ""), "/"), plainJSON, body, nil)
+	return n.api.do(ctx, http.MethodPost, n.collection(coreAPI, resource), plainJSON, body, nil)
 }
 
 // Keeps reports whether a path is the properties file or one of its backups.

@@ -100,13 +100,14 @@ func (n *Node) awaitExit(ctx context.Context, id string) error {
 // only the last minute of a running container is wanted, it is that of the last run that has
 // ended, and the source names the exit code.
 func (n *Node) LastOutput(ctx context.Context, running bool) (source, text string, err error) {
-	if running {
-		text, err = n.lastLines(ctx, n.Container, "&sinceSeconds=60")
-		return cmdline.New("kubectl logs %v -c %v", n.Name, n.Container).Code(), text, err
-	}
 	p, err := n.pod(ctx)
 	if err != nil {
 		return "", "", err
+	}
+	hidden := n.secretsOf(ctx, p.Spec, nil)
+	if running {
+		text, err = n.lastLines(ctx, n.Container, "&sinceSeconds=60")
+		return cmdline.New("kubectl logs %v -c %v", n.Name, n.Container).Code(), hidden.Redact(text), err
 	}
 	// An init container that fails keeps the Kafka container from running at all.
 	s := p.status(n.Container)
@@ -126,7 +127,7 @@ func (n *Node) LastOutput(ctx context.Context, running bool) (source, text strin
 		source += fmt.Sprintf(" (exit code %d)", end.ExitCode)
 	}
 	text, err = n.lastLines(ctx, cmp.Or(s.Name, n.Container), fmt.Sprint("&previous=", previous))
-	return source, text, err
+	return source, hidden.Redact(text), err
 }
 
 func (n *Node) lastLines(ctx context.Context, container, options string) (string, error) {

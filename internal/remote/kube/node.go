@@ -40,8 +40,14 @@ type Node struct {
 // NewNode contacts nothing yet.
 func NewNode(p config.Pod, exec ExecFunc) *Node { return &Node{Pod: p, api: clientFor(p), exec: exec} }
 
+const coreAPI = "/api/v1"
+
+func (n *Node) collection(api, resource string) string {
+	return api + "/namespaces/" + n.Namespace + "/" + resource
+}
+
 func (n *Node) core(resource, name string) string {
-	return "/api/v1/namespaces/" + n.Namespace + "/" + resource + "/" + name
+	return n.collection(coreAPI, resource) + "/" + name
 }
 
 func (n *Node) setPath() string {

@@ -1,11 +1,20 @@
 package kube
 
 import (
+	"encoding/json"
 	"slices"
 )
 
 // object is JSON that is passed on without being understood.
 type object = map[string]any
+
+// toObject returns a deep copy that has only JSON's own types.
+func toObject(v any) object {
+	var out object
+	text, _ := json.Marshal(v) // the types of this package always encode
+	_ = json.Unmarshal(text, &out)
+	return out
+}
 
 // The types below have only the fields that migrator reads or copies.
 
@@ -23,13 +32,16 @@ type metadata struct {
 type statefulSet struct {
 	Metadata metadata
 	Spec     struct {
-		Replicas             int
-		Ordinals             struct{ Start int }
-		ServiceName          string
-		PodManagementPolicy  string
-		UpdateStrategy       struct{ Type string }
-		Selector             object
-		Template             struct{ Spec podSpec }
+		Replicas            int
+		Ordinals            struct{ Start int }
+		ServiceName         string
+		PodManagementPolicy string
+		UpdateStrategy      struct{ Type string }
+		Selector            object
+		Template            struct {
+			Metadata metadata
+			Spec     podSpec
+		}
 		VolumeClaimTemplates []struct {
 			Metadata metadata
 			Spec     struct{ StorageClassName *string }
@@ -48,6 +60,10 @@ type podSpec struct {
 	Tolerations                   []object
 	ServiceAccountName            string
 	EnableServiceLinks            *bool
+	PriorityClassName             string
+	Priority                      int
+	RuntimeClassName              *string
+	HostUsers                     *bool
 	NodeName                      string
 }
 
@@ -103,10 +119,10 @@ type pod struct {
 	Metadata metadata
 	Spec     podSpec
 	Status   struct {
-		Phase, Message        string
-		PodIP, HostIP         string
-		ContainerStatuses     []containerStatus
-		InitContainerStatuses []containerStatus
+		Phase, Reason, Message string
+		PodIP, HostIP          string
+		ContainerStatuses      []containerStatus
+		InitContainerStatuses  []containerStatus
 	}
 }
 

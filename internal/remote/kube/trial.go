@@ -15,12 +15,19 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/base/sleep"
 	"migrator/internal/configgen"
 	"migrator/internal/remote/trial"
 )
 
 // trialLimit is for each pod. Two rounds of them fit into the time that the service allows preflight.
 const trialLimit = 2 * time.Minute
+
+// A trial pod that was refused beside others is tried alone, roomAttempts times at intervals of roomWait.
+const (
+	roomAttempts = 3
+	roomWait     = 5 * time.Second
+)
 
 var errUnfinished = errors.New("the trial pod does not finish within " + trialLimit.String())
 
@@ -127,43 +134,79 @@ func (n *Node) try(ctx context.Context, w workload, file []byte, trials []podTri
 	if err != nil {
 		return nil, err
 	}
-	faults := make([]string, len(trials))
-	var group errgroup.Group
-	group.SetLimit(2) // they run on the node of a working broker
-	for i, t := range trials {
-		p := original
-		p.name, p.replaced = "migrator-trial-"+strings.ToLower(rand.Text()[:10]), t.replaced
-		if t.Empty {
-			p.logDirs = nil
-		}
-		group.Go(func() error {
-			defer panics.Contain(ctx)
-			faults[i] = t.String() + ", the check was interrupted" // remains after a panic
-			fault, err := n.runTrial(ctx, p, t)
-			if errors.Is(err, errUnfinished) || hasCode(err, http.StatusForbidden) || hasCode(err, http.StatusBadRequest) {
-				// This would never become known, and an operator can override only a known fault.
-				fault, err = err.Error(), nil
-			}
-			if faults[i] = ""; fault != "" {
-				faults[i] = t.String() + ", " + fault
-			}
-			return err
-		})
+	admitted, err := n.admitTrial(limited, original.with(podTrial{}))
+	var faults []string
+	if err == nil {
+		faults, err = n.runTrials(ctx, admitted, trials)
+	}
+	if refused(err) {
+		// This would never become known, and an operator can override only a known fault.
+		cause := n.secretsOf(ctx, w.spec(), trials[0].replaced).With(trials[0].Planned).Redact(err.Error())
+		faults, err = append(faults, "a trial pod cannot run, so the entrypoint is not verified: "+cause), nil
 	}
 	// An operator may override the faults, so they must not hide a trial without a result.
-	if err := group.Wait(); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	return slices.DeleteFunc(faults, func(f string) bool { return f == "" }), nil
 }
 
+// with returns the pod for one trial, under a new name.
+func (t trialPod) with(one podTrial) trialPod {
+	t.name, t.replaced = "migrator-trial-"+strings.ToLower(rand.Text()[:10]), one.replaced
+	if one.Empty {
+		t.logDirs = nil
+	}
+	return t
+}
+
+// runTrials returns the fault of each trial, which is empty if it has passed or has not run.
+func (n *Node) runTrials(ctx context.Context, p trialPod, trials []podTrial) ([]string, error) {
+	faults, errs := make([]string, len(trials)), make([]error, len(trials))
+	run := func(i int) {
+		t := trials[i]
+		faults[i] = t.String() + ", the check was interrupted" // remains after a panic
+		fault, err := n.runTrial(ctx, p.with(t), t)
+		if errors.Is(err, errUnfinished) { // like a refusal, it would never become known
+			fault, err = err.Error(), nil
+		}
+		if faults[i], errs[i] = "", err; fault != "" {
+			faults[i] = t.String() + ", " + fault
+		}
+	}
+	var group errgroup.Group
+	group.SetLimit(2) // they run on the node of a working broker
+	for i := range trials {
+		group.Go(func() error {
+			defer panics.Contain(ctx)
+			if run(i); refused(errs[i]) {
+				return nil
+			}
+			return errs[i]
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return nil, err
+	}
+	// The quota or the node may have room for only one pod, once the previous one is gone.
+	for i := range trials {
+		for attempt := 0; refused(errs[i]) && attempt < roomAttempts; attempt++ {
+			if err := sleep.For(ctx, roomWait); err != nil {
+				return nil, err
+			}
+			run(i)
+		}
+		if errs[i] != nil {
+			return faults, errs[i]
+		}
+	}
+	return faults, nil
+}
+
 func (n *Node) runTrial(ctx context.Context, p trialPod, t podTrial) (fault string, err error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, trialLimit, errUnfinished)
 	defer cancel()
-	manifest, secrets, err := p.objects()
-	if err != nil {
-		return "", err
-	}
+	manifest, secrets := p.objects()
 	remove := func(resource string, o object) {
 		// If this fails, the pod ends at its deadline, and is deleted with the broker's pod.
 		_ = n.api.do(context.WithoutCancel(ctx), http.MethodDelete, n.core(resource, fmt.Sprint(o["metadata"].(object)["name"])), plainJSON, nil, nil)
@@ -176,7 +219,7 @@ func (n *Node) runTrial(ctx context.Context, p trialPod, t podTrial) (fault stri
 	}
 	defer remove("pods", manifest)
 	if err := n.post(ctx, "pods", manifest); err != nil {
-		return "", fmt.Errorf("create a trial pod: %w", err)
+		return "", fmt.Errorf("create the pod: %w", err)
 	}
 	reader := &Node{Pod: n.Pod, api: n.api, exec: n.exec}
 	reader.Name, reader.Container = p.name, trialReader
@@ -184,9 +227,10 @@ func (n *Node) runTrial(ctx context.Context, p trialPod, t podTrial) (fault stri
 	if err != nil {
 		return "", err
 	}
+	hidden := n.secretsOf(ctx, p.w.spec(), t.replaced).With(t.Planned)
 	if ended.State.Terminated.ExitCode != 0 {
 		lines, _ := reader.lastLines(ctx, ended.Name, "") // the exit code alone will do
-		return fmt.Sprintf("the container %s exits with code %d after %q", ended.Name, ended.State.Terminated.ExitCode, trial.Excerpt(lines, t.Planned)), nil
+		return "the container " + ended.Name + " " + hidden.Exit(ended.State.Terminated.ExitCode, lines), nil
 	}
 	out, err := reader.output(ctx, `cd "$1" && touch "$2" "$3" && cat "$2" && echo && cat "$3"`, trial.Dir, trial.ClusterIDResult, trial.FileResult)
 	if err != nil {
@@ -194,7 +238,7 @@ func (n *Node) runTrial(ctx context.Context, p trialPod, t podTrial) (fault stri
 	}
 	formatted, file, _ := strings.Cut(string(out), "\n")
 	stored, _ := configgen.Values(p.meta) // without it, no ID is the right one
-	return t.Fault(stored["cluster.id"], formatted, withoutAddresses([]byte(file), last)), nil
+	return t.Fault(stored["cluster.id"], formatted, withoutAddresses([]byte(file), last), hidden), nil
 }
 
 // awaitEnd waits until a container of the trial pod has failed, or main has ended and the results can be read.
@@ -203,6 +247,9 @@ func (n *Node) awaitEnd(ctx context.Context, main string) (ended containerStatus
 	var seen time.Time
 	err = n.await(ctx, "the trial pod", func(p pod) (bool, error) {
 		seen = time.Now()
+		if p.Status.Phase == "Failed" && p.Status.Reason != "" { // a failed container sets no reason
+			return false, refusedError{errors.New("the broker's node reports " + sanitize.Line(p.Status.Reason+": "+p.Status.Message))}
+		}
 		for _, s := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 			if end := s.State.Terminated; end != nil && s.Name != trialReader && (end.ExitCode != 0 || s.Name == main && p.status(trialReader).running()) {
 				ended, last = s, p
@@ -213,7 +260,7 @@ func (n *Node) awaitEnd(ctx context.Context, main string) (ended containerStatus
 			}
 		}
 		if p.Metadata.UID == "" || p.Status.Phase == "Failed" {
-			return false, errors.New("the trial pod was deleted or rejected: " + sanitize.Line(cmp.Or(p.Status.Message, "no reason was given")))
+			return false, errors.New("the trial pod was deleted or has failed: " + sanitize.Line(cmp.Or(p.Status.Message, "no reason was given")))
 		}
 		return false, nil
 	})

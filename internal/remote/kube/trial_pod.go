@@ -1,7 +1,6 @@
 package kube
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"regexp"
@@ -17,8 +16,11 @@ import (
 //   - Its data volumes are empty directories, with at most a copy of meta.properties.
 //   - A script replaces java, so neither Kafka nor any of Kafka's tools can run. Containers of other
 //     images, whose programs are unknown, are left out. No container is privileged.
-//   - It has none of the broker's labels, no DNS and no service account token. The NetworkPolicy
-//     in deploy/kubernetes denies all its traffic.
+//   - It has no DNS, no service account token and no mesh proxy. The NetworkPolicy in
+//     deploy/kubernetes denies all its traffic.
+//   - It has only those labels of the broker that admitPod allows. It is never ready, so even a
+//     PodDisruptionBudget for all pods does not count it as healthy.
+//   - It bypasses the scheduler, and so preempts no pod.
 const (
 	trialLabel  = "migrator/trial"
 	trialTools  = "/migrator-trial-tools"
@@ -45,20 +47,20 @@ type trialPod struct {
 	meta     []byte   // the broker's meta.properties
 	logDirs  []string // get a copy of meta; none for an empty volume
 	replaced sources
+
+	// admitTrial sets these.
+	resources             object
+	podEdits, secretEdits []edit
 }
 
 // objects returns the pod and the Secrets that it needs. The broker's pod owns them all, so
 // Kubernetes deletes any that an interrupted run has left behind.
-func (t trialPod) objects() (pod object, secrets []object, err error) {
+func (t trialPod) objects() (pod object, secrets []object) {
 	secret := func(name string, data map[string][]byte) {
-		secrets = append(secrets, object{"metadata": t.metadata(name), "data": data})
+		secrets = append(secrets, edited(object{"metadata": t.metadata(name), "data": data}, t.secretEdits))
 	}
 	secret(t.name, map[string][]byte{"java": []byte(trial.FakeJava), "meta.properties": t.meta})
-	text, err := json.Marshal(t.spec())
-	var spec object
-	if err == nil {
-		err = json.Unmarshal(text, &spec)
-	}
+	spec := toObject(t.spec())
 	copies := map[source]string{}
 	t.redirect(spec, func(s source) (string, bool) {
 		data, replaced := t.replaced[s]
@@ -68,7 +70,7 @@ func (t trialPod) objects() (pod object, secrets []object, err error) {
 		}
 		return copies[s], replaced
 	})
-	return object{"metadata": t.metadata(t.name), "spec": spec}, secrets, err
+	return edited(object{"metadata": t.metadata(t.name), "spec": spec}, slices.Concat(meshOptOuts, t.podEdits)), secrets
 }
 
 func (t trialPod) metadata(name string) object {
@@ -90,9 +92,8 @@ func (t trialPod) spec() object {
 		if capabilities, ok := c.SecurityContext["capabilities"].(object); ok {
 			c.SecurityContext["capabilities"] = object{"drop": capabilities["drop"]}
 		}
-		// The broker's node has the image, and need not have room for a second broker.
-		c.ImagePullPolicy = "IfNotPresent"
-		c.Resources = object{"requests": object{"cpu": "10m", "memory": "32Mi"}, "limits": object{"cpu": "1", "memory": "512Mi"}}
+		c.ImagePullPolicy = "IfNotPresent" // the broker's node has the image
+		c.Resources = t.resources
 		return c
 	}
 	helper := func(name string, command ...string) container {
@@ -119,6 +120,7 @@ func (t trialPod) spec() object {
 		"restartPolicy": "Never", "activeDeadlineSeconds": trialLife, "terminationGracePeriodSeconds": 1,
 		"nodeName": t.of.Spec.NodeName, "hostname": t.of.Metadata.Name, "subdomain": t.w.Spec.ServiceName,
 		"dnsPolicy": "None", "dnsConfig": object{"nameservers": []string{"127.0.0.1"}}, "automountServiceAccountToken": false,
+		"readinessGates": []object{{"conditionType": "migrator/never-ready"}}, "runtimeClassName": brokers.RuntimeClassName, "hostUsers": brokers.HostUsers,
 		"serviceAccountName": brokers.ServiceAccountName, "enableServiceLinks": brokers.EnableServiceLinks,
 		"securityContext": brokers.SecurityContext, "imagePullSecrets": brokers.ImagePullSecrets, "tolerations": brokers.Tolerations}
 }
@@ -127,8 +129,7 @@ func (t trialPod) spec() object {
 func (t trialPod) volumes() []volume {
 	var out []volume
 	for _, v := range t.w.spec().Volumes {
-		driver, _ := v["csi"].(object)
-		if !v.is("configMap", "secret", "projected", "downwardAPI", "image") && driver["driver"] != "secrets-store.csi.k8s.io" {
+		if !v.is("configMap", "secret", "projected", "downwardAPI", "image") && !v.fromSecretStore() {
 			v = volume{"name": v["name"], "emptyDir": object{}}
 		}
 		if projected, ok := v["projected"].(object); ok {

@@ -28,8 +28,8 @@ func TestTrialPod_CannotReachDataOrServices(t *testing.T) {
 	}
 	p := trialPod{name: "t", w: w, of: pod{Metadata: metadata{Name: "kafka-0", Labels: map[string]string{"app": "selected"}}}, programs: []string{"/jre/bin/java"},
 		replaced: sources{{"ConfigMap", "rendered"}: {"file": nil}, {"Secret", "rendered"}: {"id": nil}}}
-	manifest, secrets, err := p.objects()
-	text, _ := json.Marshal(manifest)
+	manifest, secrets := p.objects()
+	text, err := json.Marshal(manifest)
 	if err != nil || len(secrets) != 3 {
 		t.Fatalf("%d Secrets, %v", len(secrets), err)
 	}
@@ -39,7 +39,7 @@ func TestTrialPod_CannotReachDataOrServices(t *testing.T) {
 			t.Errorf("the pod has %s: %s", absent, text)
 		}
 	}
-	for _, present := range []string{`{"emptyDir":{},"name":"claim"}`, `{"name":"POD","value":"kafka-0"}`, `"name":"live"`, `"dnsPolicy":"None"`, `"automountServiceAccountToken":false`,
+	for _, present := range []string{`{"emptyDir":{},"name":"claim"}`, `{"name":"POD","value":"kafka-0"}`, `"name":"live"`, `"dnsPolicy":"None"`, "never-ready", `"automountServiceAccountToken":false`,
 		`"secretRef":{"name":"t-1"}`, `{"name":"d","secret":{"secretName":"t-1"}}`, `"sources":[{"secret":{"name":"t-1"}}]`, `"secretKeyRef":{"key":"id","name":"t-0"}`} {
 		if !strings.Contains(string(text), present) {
 			t.Errorf("the pod lacks %s: %s", present, text)

@@ -93,7 +93,7 @@ func (c Case) WithEmptyVolume() []Case {
 
 // Fault evaluates a run that has ended with exit code 0, and is empty if there is none. formatted
 // is the cluster ID that the entrypoint has passed to kafka-storage, if any.
-func (c Case) Fault(clusterID, formatted string, file []byte) string {
+func (c Case) Fault(clusterID, formatted string, file []byte, hidden Secrets) string {
 	generated, err := configgen.Values(file)
 	if err != nil || len(generated) == 0 {
 		return "the entrypoint does not start Kafka with a valid properties file"
@@ -102,6 +102,9 @@ func (c Case) Fault(clusterID, formatted string, file []byte) string {
 		maps.DeleteFunc(generated, func(key, _ string) bool { return c.Planned[key] == "" && c.Harmless(key) })
 	}
 	faults := configgen.EntrypointFaults(c.Planned, generated, c.Changed)
+	for i, fault := range faults {
+		faults[i] = hidden.Redact(fault) // an entrypoint may copy a secret to any config
+	}
 	switch {
 	case formatted != "" && formatted != clusterID:
 		faults = slices.Insert(faults, 0, fmt.Sprintf("the entrypoint formats the volume with the cluster ID %q instead of %q", sanitize.Line(formatted), sanitize.Line(clusterID)))
@@ -109,15 +112,4 @@ func (c Case) Fault(clusterID, formatted string, file []byte) string {
 		faults = slices.Insert(faults, 0, "the entrypoint does not format the volume, so the broker would not start")
 	}
 	return strings.Join(faults, "; ")
-}
-
-// Excerpt is the end of a container's output, without the secrets among the configs.
-func Excerpt(output string, configs map[string]string) string {
-	var lines []string
-	for line := range strings.Lines(configgen.RedactText(configgen.RedactValues(output, configs))) {
-		if line = strings.TrimSpace(sanitize.WithoutColors(line)); line != "" {
-			lines = append(lines, sanitize.Line(line))
-		}
-	}
-	return strings.Join(lines[max(0, len(lines)-3):], " | ")
 }

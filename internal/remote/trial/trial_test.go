@@ -37,6 +37,7 @@ func TestCase_Fault(t *testing.T) {
 	}{
 		"as planned":                      {Case{Empty: true}, "the-id", file, ""},
 		"a random cluster ID":             {Case{Empty: true}, "random", file, `with the cluster ID "random" instead of "the-id"`},
+		"a secret in another config":      {Case{}, "", "node.id=1\nprocess.roles=hunter2", `process.roles is "[redacted]"`},
 		"Kafka is not started":            {Case{}, "", "", "does not start Kafka"},
 		"a leftover during the migration": {Case{}, "", file + "zookeeper.connect=zk", "zookeeper.connect is set"},
 		"a chart with ZooKeeper":          {Case{Harmless: harmless}, "", file + "zookeeper.connect=zk", ""},
@@ -44,15 +45,17 @@ func TestCase_Fault(t *testing.T) {
 		"a chart that does not format":    {Case{MustFormat: true, Empty: true}, "", file, "does not format the volume"},
 	} {
 		tt.trial.Planned = map[string]string{"node.id": "1", "process.roles": "broker"}
-		if got := tt.trial.Fault("the-id", tt.formatted, []byte(tt.file)); !strings.Contains(got, tt.want) || (got == "") != (tt.want == "") {
+		if got := tt.trial.Fault("the-id", tt.formatted, []byte(tt.file), Secrets{Values: []string{"hunter2"}}); !strings.Contains(got, tt.want) || (got == "") != (tt.want == "") {
 			t.Errorf("%s: %q, want %q", name, got, tt.want)
 		}
 	}
 }
 
-func TestExcerpt_HasNoSecret(t *testing.T) {
-	got := Excerpt("one\n\x1b[1mtwo\n\n+ tool hunter2 hunter3\npassword=other\n", map[string]string{"ssl.key.password": "hunter2", "sasl.jaas.config": `M required user_a="hunter3";`})
-	if !strings.HasPrefix(got, "two | ") || strings.Contains(got, "hunter") || strings.Contains(got, "other") {
+func TestExit_HasNoSecret(t *testing.T) {
+	s := Secrets{Values: []string{"hunter4,hunter5\n", "a=b\nssl.key.password=hunter6\n", "hunter'7", "hunter8\nhunter9\n"}}.
+		With(map[string]string{"ssl.key.password": "hunter2", "sasl.jaas.config": `M required user_a="hunter3";`})
+	got := s.Exit(1, "one\n\x1b[1mtwo\n\n+ tool hunter2 hunter3 hunter5 hunter6 'hunter'\\''7' hunter9\npassword=other\n")
+	if !strings.HasPrefix(got, `exits with code 1 after "two | + tool`) || strings.Contains(got, "hunter") || strings.Contains(got, "other") {
 		t.Error(got)
 	}
 }
