@@ -11,12 +11,15 @@ import (
 
 // ListedGrants reads the credentials that the files of f list now, whatever errors they have.
 // What cannot be read is not listed. The result is not validated, so use it only to revoke.
-func (f File) ListedGrants() Grants {
-	service, certain := listedService(f.Path)
-	if service.Users == "" && !certain {
-		service.Users = f.Service.Users // damage to migrations.yaml does not revoke every token
+func (f File) ListedGrants() (listed Grants) {
+	for i, service := range f.listedServices() {
+		one := Grants{Users: listedUsers(service.Users), Login: service.Login}
+		if i > 0 { // either file may be an outdated copy of the other
+			one, _ = one.Within(listed)
+		}
+		listed = one
 	}
-	return Grants{Users: listedUsers(service.Users), Login: service.Login}
+	return listed
 }
 
 var (
@@ -26,13 +29,14 @@ var (
 	listEntry   = regexp.MustCompile(`(?m)^[ \t]*-\s`)
 )
 
-// listedService finds the service section. certain is false if an error may hide a part of it.
-func listedService(path string) (service Service, certain bool) {
-	files, err := yamlFiles(path)
+// listedServices finds the service sections. If an error may hide the key users, its previous
+// value counts, so that damage to migrations.yaml does not revoke every token.
+func (f File) listedServices() (services []Service) {
+	files, err := yamlFiles(f.Path)
 	if err != nil {
-		files = []string{path}
+		files = []string{f.Path}
 	}
-	certain = len(files) > 0
+	certain := len(files) > 0
 	for _, file := range files {
 		data, _ := readBounded(file) // an unreadable file counts as empty
 		p := readConfigFile(file, data)
@@ -44,11 +48,17 @@ func listedService(path string) (service Service, certain bool) {
 			}
 		}
 		if node, _ := child(p.c.doc, "service"); node != nil {
-			service = p.c.service("service", p.raw.Service)
-			return service, !p.c.hasProblemIn("service")
+			service := p.c.service("service", p.raw.Service)
+			if service.Users == "" && p.c.hasProblemIn("service") {
+				service.Users = f.Service.Users
+			}
+			services = append(services, service)
 		}
 	}
-	return Service{}, certain
+	if len(services) == 0 && !certain {
+		return []Service{{Users: f.Service.Users}}
+	}
+	return services
 }
 
 func (c *checker) hasProblemIn(section string) bool {

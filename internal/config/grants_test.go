@@ -66,3 +66,20 @@ func TestListedGrants_RevokeDespiteOtherErrors(t *testing.T) {
 		})
 	}
 }
+
+func TestListedGrants_AnOutdatedCopyKeepsNoAccess(t *testing.T) {
+	entry := func(name string) string { return "- {name: " + name + `, role: viewer, hash: "` + testHash + "\"}\n" }
+	before := config.Grants{Users: []config.User{{Name: "ann", Role: config.Viewer, Hash: testHash}, {Name: "bob", Role: config.Viewer, Hash: testHash}}}
+	for _, outdated := range []string{"a.yaml", "z.yaml"} {
+		dir := t.TempDir()
+		for name, text := range map[string]string{"old": entry("ann") + entry("bob"), "new": entry("ann"),
+			outdated: "service:\n  users: " + dir + "/old\n", "m.yaml": "service:\n  users: " + dir + "/new\n"} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if _, revoked := before.Within(config.File{Path: dir}.ListedGrants()); !slices.Equal(revoked, []string{"the token of bob"}) {
+			t.Errorf("beside %s, revoked %q", outdated, revoked)
+		}
+	}
+}
