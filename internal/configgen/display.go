@@ -18,8 +18,11 @@ func display(d, older *Document, known *Secrets) string {
 	for _, e := range d.entries {
 		b.WriteString(outside(string(d.raw[at:e.span.start]), known))
 		text := hidden(e)
-		b.WriteString(string(d.raw[e.span.start:e.span.valueStart]))
-		b.WriteString(text)
+		key := string(d.raw[e.span.start:e.span.valueStart])
+		if strings.Contains(key, `"`) { // the rest of a JAAS entry whose line continuation is missing
+			key = known.Hide(key)
+		}
+		b.WriteString(key + text)
 		b.WriteString(string(d.raw[e.span.valueEnd:e.span.end]))
 		at = e.span.end
 	}
@@ -31,7 +34,7 @@ func display(d, older *Document, known *Secrets) string {
 // its files, and not on what else the process has read, because a quorum plan's digest covers it.
 func secretsIn(files ...*Document) *Secrets {
 	known := &Secrets{}
-	if slices.ContainsFunc(files, func(d *Document) bool { return bytes.ContainsAny(d.raw, "#!") }) {
+	if slices.ContainsFunc(files, func(d *Document) bool { return bytes.ContainsAny(d.raw, `#!"`) }) {
 		for _, d := range files {
 			known.AddFile(d.raw)
 		}

@@ -24,23 +24,28 @@ func Redact(key, value string) string {
 // beginning of such a line stays.
 func RedactText(text string) string {
 	var b strings.Builder
-	inPEM := false
+	inPEM, continued := false, false
 	for line := range strings.Lines(text) {
 		body := strings.TrimRight(line, "\r\n")
 		lower := strings.ToLower(body)
 		begins := strings.Contains(lower, "-----begin")
+		hidden := true
 		switch from := secretFrom(body); {
 		case inPEM || begins:
 			b.WriteString(redactedText)
 			inPEM = (inPEM || begins) && !strings.Contains(lower, "-----end")
+		case continued:
+			b.WriteString(redactedText)
 		case secretShape(body):
 			trimmed := strings.TrimLeft(body, "#! \t")
 			b.WriteString(body[:len(body)-len(trimmed)] + keyPart(trimmed) + redactedText)
 		case from >= 0:
 			b.WriteString(body[:from] + redactedText)
 		default:
-			b.WriteString(body)
+			b.WriteString(quotedSecret.ReplaceAllString(body, "${1}"+redactedText+"${2}"))
+			hidden = false
 		}
+		continued = hidden && strings.HasSuffix(body, `\`)
 		b.WriteString(line[len(body):])
 	}
 	return b.String()
@@ -82,7 +87,9 @@ var (
 	jsonPair  = regexp.MustCompile(`"([^"\\]{1,100})\\?"\s*:\s*\S`) // also within quotes of its own
 	textPair  = regexp.MustCompile(`(?:^|[\s,;&?#!])-*([A-Za-z][\w.@-]*)\s*(?:=|:\s)\s*[^\s/]`)
 	plainUser = regexp.MustCompile(`user_[^\s=]+\s*=\s*\\?["']`)
-	bearer    = regexp.MustCompile(`\bbearer\s+[\w.~+/-]{16,}|\bauthorization\s*:`)
+	// quotedSecret is a password of keytool, or the part of one at which Kafka's JAAS parser fails.
+	quotedSecret = regexp.MustCompile(`((?:store|key)pass +)\S+|'.*'( in JAAS config)`)
+	bearer       = regexp.MustCompile(`\bbearer\s+[\w.~+/-]{16,}|\bauthorization\s*(:|=\s*(basic|bearer) )`)
 )
 
 // secretFrom is where the value of the first secret key of a line begins; -1

@@ -85,13 +85,16 @@ var (
 	labelBefore = regexp.MustCompile(`(?i)(password|passphrase|secret|token|key|value)( is| was)?[ :='"\\\[(]+$`)
 )
 
+func isMixed(value string) bool {
+	return len(value) >= mixedSecret && strings.ContainsFunc(value, unicode.IsLetter) && strings.TrimFunc(value, unicode.IsLetter) != ""
+}
+
 // meansSecret tells a quoted secret from the same characters in a path, a name or a sentence.
 func meansSecret(before, value, after string) bool {
 	const context = 24
 	before = before[max(0, len(before)-context):]
-	mixed := strings.ContainsFunc(value, unicode.IsLetter) && strings.TrimFunc(value, unicode.IsLetter) != ""
 	switch {
-	case len(value) >= longSecret, len(value) >= mixedSecret && mixed:
+	case len(value) >= longSecret, isMixed(value):
 		return true
 	case nameAfter.MatchString(after[:min(len(after), context)]), nameBefore.MatchString(before):
 		return false

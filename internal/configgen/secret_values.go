@@ -12,6 +12,8 @@ var (
 	// jaasOption is one option of a JAAS entry, also of one that does not parse.
 	jaasOption  = regexp.MustCompile(`([\w.$@-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s;"']+))`)
 	urlPassword = regexp.MustCompile(`://[^/:@\s]*:([^/\s]+)@`)
+	// labeled finds a value in any syntax: a command, a query string, a header or a note.
+	labeled = regexp.MustCompile(`(?i)(?:(?:storepass|keypass|--password) +|authorization[=:] *\w+ +|[?&]sig=|(?:password|secret)[ \t]*[=:](?:\s*"|[ \t]*))["']?([^\s"'&;,\]]+)`)
 	// location is a path or a URL without credentials. Keys such as PWD and token.endpoint.uri have one.
 	location = regexp.MustCompile(`^(/[a-z][a-z0-9_.-]*(/[\w.-]*)*|\w+://[^@?]*)$`)
 )
@@ -21,6 +23,9 @@ var (
 func (s *Secrets) AddFile(file []byte) {
 	if len(file) > maxFile {
 		return
+	}
+	for _, m := range labeled.FindAllSubmatch(file, -1) {
+		s.addFragments(string(m[1]))
 	}
 	var others strings.Builder // the assignments that Java would not read
 	isList, continued := slices.Contains(file, 0), false
@@ -59,6 +64,9 @@ func (s *Secrets) AddConfig(key, value string) {
 		return
 	}
 	s.addLiteral(value)
+	if strings.HasSuffix(strings.ToLower(key), "passwords") {
+		s.addFragments(strings.Split(value, ",")...)
+	}
 	if _, password, ok := strings.Cut(value, ":"); ok && strings.HasSuffix(key, "user.info") {
 		s.addLiteral(password)
 	}
@@ -100,6 +108,15 @@ func (s *Secrets) addEmbedded(text string, isSecret func(name string) bool) {
 			s.addLiteral(m[2] + m[3] + m[4])
 		} else if quoted := m[2] + m[3]; quoted != "" { // as in KAFKA_OPTS="-Da.password=b"
 			s.addEmbedded(quoted, holdsSecret)
+		}
+	}
+}
+
+// addFragments adds values that may be ordinary words, unless they look like one.
+func (s *Secrets) addFragments(values ...string) {
+	for _, value := range values {
+		if isMixed(value) {
+			s.addLiteral(value)
 		}
 	}
 }

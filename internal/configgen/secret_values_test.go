@@ -65,3 +65,31 @@ func TestSecrets_WeakPasswordsLeaveOutputReadable(t *testing.T) {
 		}
 	}
 }
+
+func TestSecrets_AreFoundInOtherSyntaxes(t *testing.T) {
+	const secret = "Zq8xW3vLk9Tb"
+	for _, template := range []string{
+		"KafkaServer {\n x required\n password=\n \"@\";};",
+		"# keytool -list -storepass @",
+		"x.headers=Authorization=Bearer @",
+		"KAFKA_CLIENT_PASSWORDS=abcd1234x,@",
+		`Environment="KAFKA_OPTS=-Dzookeeper.ssl.keyStore.password=@"`,
+		"x.url=jdbc:postgresql://h/d?user=a&password=@",
+		"azure.sas.token=sv=1&sig=@",
+		"# old password: @",
+		"# kafka-configs --add-config 'SCRAM-SHA-512=[password=@]'",
+	} {
+		var known Secrets
+		file := []byte(strings.Replace(template, "@", secret, 1) + "\n")
+		known.AddFile(file)
+		if shown := known.Hide("rejected "+secret+"\n") + Diff("file", nil, file); strings.Contains(shown, secret) {
+			t.Errorf("%s:\n%s", template, shown)
+		}
+	}
+	for _, template := range []string{"Value not specified for key '@' in JAAS config", "keytool -srcstorepass @ -list", "ssl.key.password=ab\\\n  @"} {
+		shown := RedactText(strings.Replace(template, "@", secret, 1) + "\nnext line")
+		if strings.Contains(shown, secret) || !strings.HasSuffix(shown, "next line") {
+			t.Errorf("%s:\n%s", template, shown)
+		}
+	}
+}
