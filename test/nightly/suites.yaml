@@ -110,7 +110,7 @@ groups:
 
   - name: containers
     tier: area
-    suites: [containers, compose, container-remedies, kubernetes, kubernetes-variables]
+    suites: [containers, compose, container-remedies, trials, kubernetes, kubernetes-variables]
     covers:
       - cmd/migrator/deliver.go
       - cmd/migrator/export_helm.go
@@ -149,6 +149,7 @@ groups:
       - internal/kafka/canary
       - internal/kafka/kraftlog
       - internal/preflight/findings
+      - internal/remote/connect
       - internal/remote/noderead
       - internal/zkread/zkconnect
       - internal/zkread/zkwire
@@ -189,6 +190,13 @@ suites:
     tests:
       - TestCompose_ForwardRevertAndFinalize
       - TestCompose_BitnamiWithAliasesAndSASL
+
+  - name: trials
+    prepare: sh test/hosts/install.sh
+    package: test/hosts
+    tests:
+      - TestTrialPods_InAGovernedNamespace
+      - TestTrialContainers_OfAHardenedService
 
   - name: kubernetes
     prepare: sh test/hosts/install.sh

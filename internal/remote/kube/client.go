@@ -21,13 +21,13 @@ import (
 	"syscall"
 	"time"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 )
 
 const (
 	requestTimeout = 30 * time.Second
-	maxResponse    = 64 << 20
 )
 
 // ErrUnavailable is an API server or a container that cannot be reached now. A later attempt may work.
@@ -210,7 +210,7 @@ func (c *client) do(ctx context.Context, method, path, contentType string, body,
 		return err
 	}
 	defer response.Close()
-	data, err := io.ReadAll(io.LimitReader(response, maxResponse))
+	data, err := limit.Kubernetes.ReadAll(response)
 	if err != nil {
 		return fmt.Errorf("the Kubernetes API is %w: %w", ErrUnavailable, err)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/limit"
 	"migrator/internal/base/sanitize"
 )
 
@@ -138,6 +139,6 @@ func (n *Node) lastLines(ctx context.Context, container, options string) (string
 		return "", err
 	}
 	defer body.Close()
-	data, err := io.ReadAll(io.LimitReader(body, maxResponse))
+	data, err := limit.Kubernetes.ReadAll(body)
 	return sanitize.WithoutColors(string(data)), err
 }

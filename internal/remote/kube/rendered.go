@@ -15,8 +15,9 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/limit"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/configgen"
+	"migrator/internal/config/secrets"
 )
 
 // Upgrade is a `helm upgrade` of the brokers' release.
@@ -115,16 +116,31 @@ func releaseOf(m metadata) string {
 // run returns the output of a program on this host.
 func run(ctx context.Context, stdin []byte, argv ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
-	var complaint strings.Builder
-	cmd.Stdin, cmd.Stderr = bytes.NewReader(stdin), &complaint
-	out, err := cmd.Output()
+	var out, complaint boundedOutput
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(stdin), &out, &complaint
+	err := cmd.Run()
 	switch {
+	case out.err != nil:
+		return nil, fmt.Errorf("the output of %s %w", argv[0], out.err)
 	case errors.Is(err, exec.ErrNotFound):
 		return nil, fmt.Errorf("%s was not found: install it where migrator runs", argv[0])
 	case err != nil:
-		return nil, fmt.Errorf("%s failed (%w): %s", argv[0], err, sanitize.Cause(strings.Join(strings.Fields(configgen.RedactText(complaint.String())), " ")))
+		return nil, fmt.Errorf("%s failed (%w): %s", argv[0], err, sanitize.Cause(strings.Join(strings.Fields(secrets.Redact(string(complaint.data))), " ")))
 	}
-	return out, nil
+	return out.data, nil
+}
+
+type boundedOutput struct {
+	data []byte
+	err  error
+}
+
+func (b *boundedOutput) Write(p []byte) (int, error) {
+	if b.err = limit.Kubernetes.Check(len(b.data) + len(p)); b.err != nil {
+		return 0, b.err
+	}
+	b.data = append(b.data, p...)
+	return len(p), nil
 }
 
 // parseRendered finds the StatefulSet, the ConfigMaps and the Secrets in a sequence of JSON objects.
