@@ -54,10 +54,15 @@ func TestHosts_MigrateAndRevert(t *testing.T) {
 
 func (m *hostCluster) beginRevert() {
 	m.t.Helper()
-	shown := m.migrator(4, "revert", "payments", "--to", "initial", "--json")
+	m.beginRevertTo("initial")
+}
+
+func (m *hostCluster) beginRevertTo(target string) {
+	m.t.Helper()
+	shown := m.migrator(4, "revert", "payments", "--to", target, "--json")
 	_, digest, _ := strings.Cut(shown, `"digest": "`)
 	digest, _, _ = strings.Cut(digest, `"`)
-	m.migrator(0, "revert", "payments", "--to", "initial", "--digest", digest, "--confirm", "payments")
+	m.migrator(0, "revert", "payments", "--to", target, "--digest", digest, "--confirm", "payments")
 }
 
 // revertToInitial approves the revert with the displayed digest and waits for ZooKeeper mode.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	migrations "migrator/internal/config"
 	"migrator/internal/phases/plan"
 )
 
@@ -60,23 +61,9 @@ func TestSystemd_DependenciesAreNamedBeforeTheStop(t *testing.T) {
 	h.sh("systemctl stop kafka; ! systemctl start kafka")
 }
 
-func TestSudo_TheDocumentedRulesSuffice(t *testing.T) {
+func TestSudo_PreflightAgreesWithSudo(t *testing.T) {
 	requireHosts(t)
 	h := startSudoHost(t)
-	h.sh("echo 'Defaults requiretty, logfile=/var/log/sudo' > /etc/sudoers.d/a-site")
-	h.expectHazards(nil)
-	must(t, h.restartKafka())
-	must(t, h.perform(h.action(plan.Start, sudoController), h.action(plan.Enable, sudoController)))
-	h.sh("systemctl is-enabled kafka-controller")
-	must(t, h.perform(h.action(plan.Stop, sudoController), h.action(plan.Disable, sudoController)))
-	h.sh("! systemctl is-enabled kafka-controller")
-	for _, id := range []int32{sudoController, sudoBroker} {
-		must(t, h.perform(h.action(plan.Start, id)))
-		must(t, h.perform(plan.Action{Kind: plan.Stop, Node: &id, Argv: h.commands(id).Kill}))
-	}
-	if log := h.sh("cat /var/log/sudo"); strings.Contains(log, "not allowed") || strings.Contains(log, "password") {
-		t.Errorf("sudo has denied a command:\n%s", log)
-	}
 
 	const rule = "/usr/bin/systemctl start kafka"
 	for _, tt := range []struct{ sudoers, options, want string }{
@@ -102,7 +89,14 @@ func TestSudo_TheDocumentedRulesSuffice(t *testing.T) {
 			h.expectHazards(map[string]string{"MIG387": tt.want})
 		}
 	}
-	must(t, h.retire())
+
+	h.migration.Nodes[0].Software = []migrations.Software{{Version: "3.9.2"}} // adds the plan retire
+	h.expectHazards(nil)
+	h.sh("sed -i /zookeeper/d /etc/sudoers.d/migrator")
+	h.expectHazards(map[string]string{"MIG473": "does not allow it"})
+	if h.retire() == nil {
+		t.Error("sudo has stopped ZooKeeper without a rule")
+	}
 }
 
 // Each fault is refused, and then shown to break the start of a real broker.

@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -19,6 +18,7 @@ import (
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/preflight/findings"
+	"migrator/internal/preflight/privileges"
 	"migrator/internal/preflight/survey"
 )
 
@@ -83,16 +83,10 @@ func startSudoHost(t *testing.T) *sudoHost {
 	h.startHost(0, h.libs+":/opt/kafka/libs:ro")
 	h.waitForBoot("k1")
 	must(t, os.WriteFile(key+".hosts", []byte(h.address(0)+" "+h.sh("cat /etc/ssh/ssh_host_ed25519_key.pub")), 0o600))
-	public, err := os.ReadFile(key + ".pub")
-	must(t, err)
-	h.sh("useradd -r -m -s /bin/sh kafka; mkdir -p ~kafka/.ssh /etc/kafka /var/log/kafka /var/lib/kafka/a /var/lib/kafka/b",
-		"echo '"+string(public)+"' > ~kafka/.ssh/authorized_keys",
-		"echo log.dirs=/var/lib/kafka/a,/var/lib/kafka/b > /etc/kafka/server.properties",
-		`printf 'dataDir=/var/lib/kafka/zookeeper\nclientPort=2181\nadmin.enableServer=false\n4lw.commands.whitelist=*\n' > /etc/kafka/zookeeper.properties`,
-		"chown -R kafka: ~kafka /etc/kafka /var/log/kafka /var/lib/kafka")
+	h.addKafkaUser("k1", key)
+	h.sh("mkdir /var/lib/kafka/a /var/lib/kafka/b", "echo log.dirs=/var/lib/kafka/a,/var/lib/kafka/b > /etc/kafka/server.properties", "chown -R kafka: /etc/kafka /var/lib/kafka")
 	h.put("k1", "/etc/kafka/log4j.properties", log4j)
-	h.put("k1", "/etc/sudoers.d/migrator", documentedSudoers(t))
-	h.writeUnit("k1", "zookeeper", "org.apache.zookeeper.server.ZooKeeperServerMain", "/etc/kafka/zookeeper.properties", "96m")
+	h.writeStandaloneZooKeeper("k1")
 	h.setUnit("kafka", "")
 	h.setUnit("kafka-controller", "")
 	h.sh("systemctl enable --now -q zookeeper kafka")
@@ -100,15 +94,20 @@ func startSudoHost(t *testing.T) *sudoHost {
 	return h
 }
 
-func documentedSudoers(t *testing.T) string {
-	t.Helper()
-	page, err := os.ReadFile("../../docs/nodes.md")
-	must(t, err)
-	block := regexp.MustCompile("(?s)### Restrict sudo.*?```text\n(.*?)```").FindSubmatch(page)
-	if block == nil {
-		t.Fatal("docs/nodes.md has no sudoers file")
-	}
-	return string(block[1])
+// addKafkaUser creates Kafka's user with its directories, an SSH key and the manual's sudo rules.
+func (m *hostCluster) addKafkaUser(host, key string) {
+	m.t.Helper()
+	public, err := os.ReadFile(key + ".pub")
+	must(m.t, err)
+	m.on(host, "useradd -r -m -s /bin/sh kafka; mkdir -p ~kafka/.ssh /etc/kafka /var/log/kafka/broker /var/log/kafka/controller /var/lib/kafka",
+		"echo '"+string(public)+"' > ~kafka/.ssh/authorized_keys", "chown -R kafka: ~kafka /etc/kafka /var/log/kafka /var/lib/kafka")
+	m.put(host, "/etc/sudoers.d/migrator", privileges.Sudoers)
+}
+
+func (m *hostCluster) writeStandaloneZooKeeper(host string) {
+	m.t.Helper()
+	m.put(host, "/etc/kafka/zookeeper.properties", "dataDir=/var/lib/kafka/zookeeper\nclientPort=2181\nadmin.enableServer=false\n4lw.commands.whitelist=*\n")
+	m.writeUnit(host, "zookeeper", "org.apache.zookeeper.server.ZooKeeperServerMain", "/etc/kafka/zookeeper.properties", "96m")
 }
 
 func (h *sudoHost) sh(lines ...string) string {
@@ -144,7 +143,7 @@ func (h *sudoHost) expectHazards(want map[string]string) {
 	must(h.t, err)
 	for _, f := range findings.Judge(read, nil) {
 		text, expected := want[f.Code]
-		checked := slices.Contains([]string{"MIG300", "MIG360", "MIG387", "MIG462", "MIG463", "MIG464"}, f.Code)
+		checked := slices.Contains([]string{"MIG300", "MIG360", "MIG387", "MIG462", "MIG463", "MIG464", "MIG473"}, f.Code)
 		if got := fmt.Sprint(f.Items, f.Missing); checked && (expected == (f.Verdict == findings.Clear) || !strings.Contains(got, text)) {
 			h.t.Errorf("%s is %s with %s, want %q", f.Code, f.Verdict, got, text)
 		}
@@ -171,7 +170,7 @@ func (h *sudoHost) commands(id int32) *migrations.Commands {
 
 func (h *sudoHost) action(kind plan.ActionKind, id int32) plan.Action {
 	c := h.commands(id)
-	return plan.Action{Kind: kind, Node: &id, Argv: map[plan.ActionKind][]string{plan.Start: c.Start, plan.Stop: c.Stop, plan.Enable: c.Enable, plan.Disable: c.Disable}[kind]}
+	return plan.Action{Kind: kind, Node: &id, Argv: map[plan.ActionKind][]string{plan.Start: c.Start, plan.Stop: c.Stop}[kind]}
 }
 
 func (h *sudoHost) restartKafka() error {
