@@ -111,3 +111,16 @@ func (f *fork) followFirstAction(s status.Status, fault string) {
 		f.approve("ann", time.Time{})
 	}
 }
+
+func TestSurfaces_EditedLogDirsAreNoEmptyDisk(t *testing.T) {
+	worldOf(t, "hybrid", simcluster.Options{Seed: 1}).forkUnaudited(t, func(f *fork) {
+		f.c.EditLine(3, "log.dirs=/other")
+		momentFaults()["two brokers crash"](f.c, 3)
+		time.Sleep(45 * time.Second)
+		s := f.m.Status()
+		if !strings.Contains(s.Story.ToDo, "Restore the file of broker 3") || strings.Contains(s.Story.ToDo, "node replace") {
+			f.t.Error(banner(s))
+		}
+		f.t.Log(banner(s))
+	})
+}

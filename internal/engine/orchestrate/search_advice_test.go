@@ -64,6 +64,8 @@ func (r *searchRun) followGate(st status.Status) bool {
 		return r.c.StartReplaced(spareBroker)
 	case r.controllerLeftDown(st) != 0:
 		r.c.Repair(r.controllerLeftDown(st))
+	case st.Story.Problem == gates.SettingsInForce && strings.Contains(st.Story.ToDo, "--add-config num.io.threads="): // the operator's own edit
+		return r.override(gates.SettingsInForce)
 	case fails(gates.TopicIDsStored)(st):
 		_ = repairTopicIDs(r.command) // a rejection shows as a lack of progress
 	default:

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
 	"migrator/internal/phases/diffgroup"
 	"migrator/internal/phases/gates"
@@ -92,4 +93,20 @@ func (p Problem) restoringFiles(in *Input) Problem {
 func dangerouslyEdited(in *Input, id int32) bool {
 	_, changed := in.changedFile(id)
 	return changed && !in.State.Finished && !in.Edits[id].Harmless
+}
+
+// editHidesData reports that only the directories which an edit has named lack a meta.properties.
+// Such a broker needs its file back, and its disk is probably intact.
+func editHidesData(in *Input, id int32) bool {
+	n, _ := in.Config.Node(id)
+	if len(n.LogDirs) > 0 || in.Blobs == nil || !dangerouslyEdited(in, id) {
+		return false
+	}
+	file, err := in.Blobs.Get(in.State.Files[id])
+	if err != nil {
+		return false
+	}
+	recorded, err := configgen.LogDirs(file)
+	dirs, _ := in.Snapshot.Meta[id].Get()
+	return err == nil && !slices.ContainsFunc(dirs, func(d facts.MetaProperties) bool { return !d.Exists && slices.Contains(recorded, d.Dir) })
 }

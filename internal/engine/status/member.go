@@ -90,7 +90,8 @@ func emptied(in *Input, id int32) bool {
 	running, known := in.Snapshot.Running[id].Get()
 	file, read := in.Snapshot.Files[id].Get()
 	noMeta, _ := gates.Emptied(in.Snapshot, id)
-	return noMeta || known && !running && read && !file.Exists
+	noFile := known && !running && read && !file.Exists
+	return noFile || noMeta && !editHidesData(in, id)
 }
 
 // joining asks for a node command, or for the manual procedure if that command would reject the broker.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote"
@@ -49,6 +50,11 @@ func (n *node) metaFact(begun time.Time) facts.Fact[[]facts.MetaProperties] {
 	m := facts.MetaProperties{Dir: "/data/kafka"}
 	if n.Role == cluster.Controller {
 		m.Dir = "/data/meta"
+	}
+	if n.file != nil && n.file == n.edited { // the observer reads the directories that the file names
+		if dirs, err := configgen.LogDirs(n.file.data); err == nil && !slices.Contains(dirs, m.Dir) {
+			return facts.Known([]facts.MetaProperties{{Dir: dirs[0]}}, "meta.properties", begun)
+		}
 	}
 	if n.meta != nil {
 		m.Exists, m.Version, m.ClusterID, m.NodeID, m.DirectoryID = true, n.meta.version, n.meta.clusterID, fmt.Sprint(n.meta.nodeID), n.meta.directoryID
