@@ -17,6 +17,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/remote"
 )
 
 const (
@@ -36,7 +37,7 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 	if t.Permit == nil {
 		return Result{}, cmp.Or(e.bringControllersBack(ctx, t), ErrDrillInterrupted)
 	}
-	leader, _, err := e.leader(ctx, drill.AskAll)
+	leader, epoch, err := e.leader(ctx, drill.AskAll)
 	if err != nil {
 		return Result{}, fmt.Errorf("%s drill: the active controller is unknown: %w", t.Action.Drill, err)
 	}
@@ -61,7 +62,10 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 		commands, limits.Return = e.byHand(t, n, take.Argv, &missed), personLimit
 	}
 	if len(e.m.Inventory().Controllers) == 1 {
-		commands = e.restarting(n, commands)
+		commands = e.restarting(n, commands, func(ctx context.Context) bool {
+			_, now, err := e.leader(ctx, drill.AskAll)
+			return err == nil && now > epoch
+		})
 	}
 	limits.Sync = t.Sync
 	r, err := drill.Run(ctx, t.Action.Drill, n.ID, e.probes(), commands, limits, nil)
@@ -79,12 +83,12 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 }
 
 // restarting turns the drill of the only controller into a restart, because no other can take over.
-func (e *Executor) restarting(n config.Node, c drill.Commands) drill.Commands {
+func (e *Executor) restarting(n config.Node, c drill.Commands, reelected func(context.Context) bool) drill.Commands {
 	stop := c.Take
 	c.Alone, c.Take = true, func(ctx context.Context) error {
 		err := stop(ctx)
 		if err == nil && !n.Access.IsManual() {
-			err = await(ctx, n, e.nodes[n.ID], false, returnLimit)
+			err = awaitEndOfProcess(ctx, n, e.nodes[n.ID], reelected)
 		}
 		if err != nil {
 			return err
@@ -92,6 +96,23 @@ func (e *Executor) restarting(n config.Node, c drill.Commands) drill.Commands {
 		return c.Return(ctx)
 	}
 	return c
+}
+
+// awaitEndOfProcess also accepts a new election, because a supervisor may restart the process
+// before it is seen to be down.
+func awaitEndOfProcess(ctx context.Context, n config.Node, node remote.Node, reelected func(context.Context) bool) error {
+	for end := time.Now().Add(returnLimit); ; {
+		err := await(ctx, n, node, false, lookEvery)
+		if !errors.Is(err, errUnmoved) || time.Now().After(end) {
+			return err
+		}
+		limited, cancel := context.WithTimeout(ctx, time.Second)
+		restarted := reelected(limited)
+		cancel()
+		if restarted {
+			return nil
+		}
+	}
 }
 
 // take takes the active controller away. Where the connection is lost meanwhile
