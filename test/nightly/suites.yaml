@@ -106,7 +106,7 @@ groups:
   - name: hosts
     tier: area
     suites: [hosts, layouts, access]
-    covers: [internal/remote, "!internal/remote/pod.go", internal/remote/noderead, internal/remote/ssh*, internal/engine/execute/command*, internal/engine/execute/node.go, internal/engine/*/reboot*, internal/preflight/draft, internal/preflight/survey, internal/kafka/monitoring, internal/*/*/monitoring.go]
+    covers: [internal/remote, "!internal/remote/pod.go", internal/remote/noderead, internal/remote/ssh*, internal/engine/execute/command*, internal/engine/execute/node.go, internal/engine/*/reboot*, internal/preflight/draft, internal/preflight/privileges, internal/preflight/survey, internal/kafka/monitoring, internal/*/*/monitoring.go]
 
   - name: containers
     tier: area
@@ -172,7 +172,8 @@ suites:
       - TestInit_ControllersStartInPopularLayouts
       - TestUnitCheck_AgreesWithSystemd
       - TestSystemd_DependenciesAreNamedBeforeTheStop
-      - TestSudo_TheDocumentedRulesSuffice
+      - TestSudo_PreflightAgreesWithSudo
+      - TestPrivileges_TheDocumentedOnesSuffice
       - TestStartupHazards_KeepTheBrokerRunning
       - TestKafkaAlerts_FireInEveryPhase
 
