@@ -38,14 +38,8 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		if !known && !m.expected {
 			continue
 		}
-		if m.name == series.Offline || m.name == series.OutOfSync { // the metadata is outdated until dead brokers are fenced
-			known = known && (value > 0 || slices.ContainsFunc(s.Nodes, func(n status.Node) bool { return n.Role == cluster.Broker && n.Mode != nil }))
-		}
-		if m.name == series.OutOfSync && value == 0 && slices.ContainsFunc(s.Nodes, downButInSync) || m.name == series.Write && !s.Critical() && gateIs(s, gates.CanaryHealthy, "unknown") {
-			known = false
-		}
-		if m.name == series.Offline && known && value > 0 && s.Step != nil && int(value) <= len(s.Step.Impact) &&
-			!slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return p.ID == status.PartitionsOffline && !p.Recovering }) {
+		known = known && !outdatedMetric(s, m.name, value)
+		if m.name == series.Offline && known && offlineAsPlanned(s, value) {
 			card.Note = "The plan announced " + humanize.Count(len(s.Step.Impact), "unavailable partition", "unavailable partitions") + " for this step."
 		}
 		limit := c.Of(m.name).Limit
@@ -65,7 +59,8 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		if m.name == series.Behind && gateIs(s, gates.DualWrite, "fail") {
 			card.Tone, card.Note = "fail", "Dual write has stopped or is lagging."
 		}
-		if m.name == series.Write && card.Tone == "fail" && s.ClientStall != nil && *s.ClientStall < 1 && value >= 1000 {
+		stallEnded := s.ClientStall != nil && *s.ClientStall < 1 && value >= 1000
+		if m.name == series.Write && card.Tone == "fail" && stallEnded {
 			card.Value += ", ended"
 		}
 		out = append(out, card)
@@ -141,4 +136,24 @@ func revertCard(s status.Status) RevertCard {
 		}
 	}
 	return card
+}
+
+// outdatedMetric reports whether a value may hide a fault. The metadata is outdated until dead brokers are fenced.
+func outdatedMetric(s status.Status, name series.Name, value float64) bool {
+	responds := func(n status.Node) bool { return n.Role == cluster.Broker && n.Mode != nil }
+	switch name {
+	case series.Offline:
+		return value == 0 && !slices.ContainsFunc(s.Nodes, responds)
+	case series.OutOfSync:
+		return value == 0 && (!slices.ContainsFunc(s.Nodes, responds) || slices.ContainsFunc(s.Nodes, downButInSync))
+	case series.Write:
+		return !s.Critical() && gateIs(s, gates.CanaryHealthy, "unknown")
+	default:
+		return false
+	}
+}
+
+func offlineAsPlanned(s status.Status, offline float64) bool {
+	announced := offline > 0 && s.Step != nil && int(offline) <= len(s.Step.Impact)
+	return announced && !slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return p.ID == status.PartitionsOffline && !p.Recovering })
 }

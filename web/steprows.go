@@ -64,8 +64,13 @@ func stepRows(p status.Plan, nodes []status.Node) []StepRow {
 }
 
 func sameRestart(a, b status.StepView) bool {
-	return a.Kind == plan.Roll && b.Kind == plan.Roll && a.Mode == b.Mode && a.Rule == b.Rule && a.State == b.State && a.Undo == b.Undo && a.MaxBatch == b.MaxBatch &&
-		len(a.Batch) > 0 && len(b.Batch) > 0 && a.Installs()[a.Batch[0]] == b.Installs()[b.Batch[0]]
+	restarts := func(s status.StepView) bool { return s.Kind == plan.Roll && len(s.Batch) > 0 }
+	if !restarts(a) || !restarts(b) {
+		return false
+	}
+	sameStage := a.Mode == b.Mode && a.State == b.State && a.Undo == b.Undo
+	sameBatching := a.Rule == b.Rule && a.MaxBatch == b.MaxBatch
+	return sameStage && sameBatching && a.Installs()[a.Batch[0]] == b.Installs()[b.Batch[0]]
 }
 
 // maxRanges of IDs are listed. The racks of a large cluster make hundreds.

@@ -33,8 +33,11 @@ grouped by their racks in migrations.yaml, or by host if they have no rack.`,
 			var doc layoutDoc
 			isSet := cmd.Flags().Changed
 			byCount := isSet("voters") || isSet("sites")
+			byCluster := len(args) > 0 || isSet("config") || isSet("controllers")
+			badVoters := voters < 1 || voters > quorum.MaxVoters
+			badSites := isSet("sites") && sites < 1
 			switch {
-			case isSet("layout") && byCount, (isSet("layout") || byCount) && (len(args) > 0 || isSet("config") || isSet("controllers")):
+			case isSet("layout") && byCount, (isSet("layout") || byCount) && byCluster:
 				return usagef("specify only one of --layout, --voters and a cluster")
 			case isSet("layout"):
 				l, err := quorum.ParseLayout(layout)
@@ -42,7 +45,7 @@ grouped by their racks in migrations.yaml, or by host if they have no rack.`,
 					return usagef("--layout: %v", err)
 				}
 				doc = layoutDoc{quorum.Analyze(l), "as typed"}
-			case byCount && (voters < 1 || voters > quorum.MaxVoters || isSet("sites") && sites < 1):
+			case byCount && (badVoters || badSites):
 				return usagef("--voters must be from 1 to %d, and --sites at least 1", quorum.MaxVoters)
 			case byCount:
 				doc = layoutDoc{quorum.Analyze(quorum.Spread(voters, cmp.Or(sites, voters))), "spread evenly"}

@@ -36,7 +36,11 @@ func (f *clientFile) sasl(own *rawSASL) *rawSASL {
 }
 
 func (r rawSASL) hasCredentials() bool {
-	return r.User.set && r.Password.set || r.Principal.set && r.Keytab.set || r.TicketCache.set || r.Token.set || r.TokenURL.set && r.ClientID.set && r.ClientSecret.set
+	password := r.User.set && r.Password.set
+	kerberos := r.Principal.set && r.Keytab.set || r.TicketCache.set
+	clientCredentials := r.TokenURL.set && r.ClientID.set && r.ClientSecret.set
+	oauth := r.Token.set || clientCredentials
+	return password || kerberos || oauth
 }
 
 func (f *clientFile) refuseCustomLogin() {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -198,13 +199,16 @@ func (c *checker) oauth(at string, raw *rawSASL) *OAuth {
 		}
 	}
 	if out.UnsecuredClaims = raw.unsecuredClaims; raw.Token.set || len(out.UnsecuredClaims) > 0 {
-		if raw.TokenURL.set || raw.ClientID.set || raw.ClientSecret.set || raw.Scope.set || raw.TokenCA.set || raw.TokenTLS != nil || raw.Audience.set {
+		endpointKeys := []bool{raw.TokenURL.set, raw.ClientID.set, raw.ClientSecret.set, raw.Scope.set, raw.TokenCA.set, raw.TokenTLS != nil, raw.Audience.set}
+		if slices.Contains(endpointKeys, true) {
 			c.add(at+".token", "cannot be combined with token_url and its keys: set only one")
 		}
 		return out
 	}
 	if v, ok := c.required(at+".token_url", raw.TokenURL, "the identity provider's token endpoint; alternatively, set token"); ok {
-		if u, err := url.Parse(v); err != nil || u.Host == "" || u.User != nil || u.Scheme != "https" && u.Scheme != "http" {
+		u, err := url.Parse(v)
+		isHTTP := err == nil && (u.Scheme == "https" || u.Scheme == "http")
+		if !isHTTP || u.Host == "" || u.User != nil {
 			c.add(at+".token_url", "write an https URL without credentials, such as https://idp.example.com/oauth2/token")
 		} else if u.Scheme == "http" && !isLoopback(u.Hostname()) {
 			c.warn(at+".token_url", "the client secret would cross the network unencrypted: use https")

@@ -57,8 +57,10 @@ func decryptPassword(text, secret string) string {
 			return ""
 		}
 	}
-	if !known || fields["cipherAlgorithm"] != "AES/CBC/PKCS5Padding" || rounds < 1 || rounds > maxIterations || !slices.Contains([]int{128, 192, 256}, bits) ||
-		len(iv) != aes.BlockSize || len(data) == 0 || len(data)%aes.BlockSize != 0 {
+	supported := known && fields["cipherAlgorithm"] == "AES/CBC/PKCS5Padding"
+	validKey := rounds >= 1 && rounds <= maxIterations && slices.Contains([]int{128, 192, 256}, bits)
+	wholeBlocks := len(iv) == aes.BlockSize && len(data) > 0 && len(data)%aes.BlockSize == 0
+	if !supported || !validKey || !wholeBlocks {
 		return ""
 	}
 	key, err := pbkdf2.Key(digest, secret, salt, rounds, bits/8)

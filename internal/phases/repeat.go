@@ -132,13 +132,17 @@ func repeatOnNodes(s record.State, step plan.Step, in Situation, now time.Time) 
 		st := s.Run.Actions[a.ID]
 		running, known := in.Snapshot.Running[*a.Node].Fresh(st.Ended).Get()
 		file, read := in.Snapshot.Files[*a.Node].Fresh(st.Ended).Get()
-		if read && file.SHA256 != s.Expected()[*a.Node] && !(file.Exists && file.SHA256 == step.Writes(*a.Node)) {
+		written := file.Exists && file.SHA256 == step.Writes(*a.Node)
+		if read && file.SHA256 != s.Expected()[*a.Node] && !written {
 			return editedMeanwhile(s, step, in, called(in.Inventory, *a.Node)), true
 		}
-		ready := known && read && !in.Draining && !now.Before(backoffEnd(st))
+		hostIsBack := known && read
+		ready := hostIsBack && !in.Draining && !now.Before(backoffEnd(st))
 		emptied, _ := gates.Emptied(in.Snapshot, *a.Node)
 		// For a node that runs, the start only records that. One that could not start is left to the operator.
-		if ready && a.Kind == plan.Start && !emptied && (running || startsAgain(s, a, in) && !s.Paused) {
+		startIsDue := ready && a.Kind == plan.Start && !emptied
+		mayStart := startIsDue && !s.Paused && startsAgain(s, a, in)
+		if mayStart || startIsDue && running {
 			return Decision{Verb: Act, Step: step, Actions: []plan.Action{a}, Restore: st.Restore, Why: "repeating " + a.ID}, true
 		}
 		again = again && ready && a.Kind != plan.Start

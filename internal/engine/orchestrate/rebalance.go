@@ -67,7 +67,9 @@ func (r *rebalancer) mayElect() bool {
 	x := r.run
 	s, j := x.rec.state, x.eval.Judgement
 	id, _ := j.Verdict(gates.ClusterID)
-	manages := id.Result == gates.Pass && x.eval.lock.Owned(s, j) && (!s.Adopt || s.Run != nil)
-	occupied := x.draining || len(x.busy) > 0 || x.decision.WarmUp > 0 || j.Sync.Running() || leavesKRaft(s)
-	return manages && !occupied
+	onlyObserves := s.Adopt && s.Run == nil
+	manages := id.Result == gates.Pass && x.eval.lock.Owned(s, j) && !onlyObserves
+	serviceBusy := x.draining || len(x.busy) > 0 || x.decision.WarmUp > 0
+	controllerBusy := j.Sync.Running() || leavesKRaft(s)
+	return manages && !serviceBusy && !controllerBusy
 }

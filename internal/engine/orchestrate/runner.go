@@ -100,8 +100,10 @@ func (x *runner) decide(ctx context.Context) {
 func (x *runner) safe() bool {
 	s := x.rec.state
 	unfinished := len(x.rec.toBringBack()) > 0 || s.Drilling() || x.finishesSection()
-	idle := s.Blocked != nil || !unfinished || x.eval.seen && !x.eval.lock.Owned(s, x.eval.Judgement)
-	return len(x.busy) == 0 && (x.rec.broken != nil || idle && x.decision.Verb != phases.Act)
+	lacksLock := x.eval.seen && !x.eval.lock.Owned(s, x.eval.Judgement)
+	idle := s.Blocked != nil || !unfinished || lacksLock
+	noActionFollows := x.rec.broken != nil || idle && x.decision.Verb != phases.Act
+	return len(x.busy) == 0 && noActionFollows
 }
 
 // finishesSection reports whether a shutdown waits for the end of a section. The gates before a

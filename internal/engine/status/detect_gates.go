@@ -74,7 +74,8 @@ func underWay(in *Input, v gates.Judged) bool {
 	}
 	step, ok := in.State.OpenStep()
 	begun := slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].Begun.IsZero() })
-	if drillOnTime(in) && begun && (slices.Contains(step.Done, v.Gate) || v.Gate == gates.QuorumHeadroom || len(in.Busy) > 0) {
+	affectedByStep := slices.Contains(step.Done, v.Gate) || v.Gate == gates.QuorumHeadroom || len(in.Busy) > 0
+	if drillOnTime(in) && begun && affectedByStep {
 		return true
 	}
 	if !ok || slices.ContainsFunc(v.Sets, func(key string) bool { return key != gates.StepKey(step.ID, "done") }) {
@@ -95,7 +96,9 @@ func underWay(in *Input, v gates.Judged) bool {
 		return !slow && !(info.Permanent && v.Result == gates.Fail)
 	default: // the effects of an action take a while to show
 		acting := slices.ContainsFunc(in.State.Work(step), func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].OK })
-		return acting || delayedBySync(in) || step.Untimed() || in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.LastEffect)) <= minSlowDuration
+		justActed := in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.LastEffect)) <= minSlowDuration
+		mayTakeLong := delayedBySync(in) || step.Untimed()
+		return acting || justActed || mayTakeLong
 	}
 }
 
@@ -207,12 +210,17 @@ func unknownFor(gate string) time.Duration {
 // unobserved is a fact that the migration has been waiting for in vain.
 func unobserved(in *Input, found []Problem) []Problem {
 	step, _ := in.State.OpenStep()
-	if in.State.Finished || delayedBySync(in) || in.Decision.Verb == phases.Ask || step.Kind == plan.SoakEnd || step.Untimed() || slices.ContainsFunc(found, func(p Problem) bool { return p.causeID != "" && p.ID != FileEdited }) {
+	idle := in.State.Finished || in.Decision.Verb == phases.Ask
+	mayTakeLong := delayedBySync(in) || step.Kind == plan.SoakEnd || step.Untimed()
+	explained := slices.ContainsFunc(found, func(p Problem) bool { return p.causeID != "" && p.ID != FileEdited })
+	if idle || mayTakeLong || explained {
 		return nil
 	}
 	for _, v := range in.Judgement.Verdicts {
 		awaited := len(v.Blocks) > 0 && slices.ContainsFunc(v.Sets, func(key string) bool { return key != phases.WatchSet && key != phases.RevertSet })
-		if v.Result == gates.Unknown && v.WaitsFor == "" && awaited && in.Now.Sub(polledSince(in, v)) >= unknownFor(v.Gate) && !later(in, v) && !underWay(in, v) {
+		unreadable := v.Result == gates.Unknown && v.WaitsFor == ""
+		overdue := unreadable && awaited && in.Now.Sub(polledSince(in, v)) >= unknownFor(v.Gate)
+		if overdue && !later(in, v) && !underWay(in, v) {
 			p := unknownGate(in, v.Verdict)
 			p.ID, p.causeID, p.Headline = "unobserved", "unobserved", "The migration is waiting for data that migrator cannot read."
 			return []Problem{p}

@@ -18,10 +18,14 @@ func laggingBrokers(in *Input, _ []Problem) []Problem {
 	p := in.lagging()
 	step, stepping := activeStep(in)
 	_, _, slow := checkSlowStep(*in, step)
-	if p.ID == "" || stepping && step.Kind == plan.Roll && !slow && !p.needsOperator && len(lists.Without(p.Nodes, step.Batch)) == 0 {
+	restartOnTime := stepping && step.Kind == plan.Roll && !slow
+	planned := restartOnTime && !p.needsOperator && len(lists.Without(p.Nodes, step.Batch)) == 0
+	if p.ID == "" || planned {
 		return nil
 	}
-	if stall := clientStallOf(*in); in.CanaryRunning && stall != nil && *stall >= clientsWait.Seconds()/2 && p.Transient {
+	stall := clientStallOf(*in)
+	writesWait := in.CanaryRunning && stall != nil && *stall >= clientsWait.Seconds()/2
+	if writesWait && p.Transient {
 		p.Cause = humanize.Sentences(p.Cause, "The canary's writes have been waiting for "+Lasting(*stall)+".")
 		p.Action = "No action is needed yet, but keep watching and restart nothing. migrator says what to do if writes wait for " + formatDuration(clientsWait) + "."
 	} else {

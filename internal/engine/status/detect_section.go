@@ -18,16 +18,21 @@ const handoverStall = 30 * time.Second
 func findInterruptedHandover(in *Input) ([]subject, bool) {
 	s := in.State
 	holder, known := in.Snapshot.Holder.Get()
-	if known && holder.Present && !holder.KRaft() && (s.Window == nil || !s.Window.Ended.IsZero() || s.Run == nil) {
-		return nil, true // a broker is the controller, and the brokers know that
+	brokerIsController := known && holder.Present && !holder.KRaft()
+	brokersFollow := s.Window == nil || !s.Window.Ended.IsZero() || s.Run == nil
+	if brokerIsController && brokersFollow {
+		return nil, true
 	}
 	if s.Section() != plan.HandoverSection {
 		_, leads := in.leader.Get()
 		return when(len(s.Down) > 0 && holder.KRaft() && !leads)
 	}
 	// After the znodes are deleted, Kafka's brokers can take a minute to find the new controller.
-	stalled := (!known || holder.KRaft()) && !phases.Asking(s) && in.Now.Sub(s.Run.LastEffect) > handoverStall
-	return when(stalled || in.Inherited || s.Blocked != nil || in.Broken != "" || failing(in, gates.OneDriver) || failing(in, gates.StoresAgree))
+	znodesMayRemain := !known || holder.KRaft()
+	stalled := znodesMayRemain && !phases.Asking(s) && in.Now.Sub(s.Run.LastEffect) > handoverStall
+	interrupted := in.Inherited || s.Blocked != nil || in.Broken != ""
+	mayNotAct := failing(in, gates.OneDriver) || failing(in, gates.StoresAgree)
+	return when(stalled || interrupted || mayNotAct)
 }
 
 func failing(in *Input, gate string) bool {

@@ -149,10 +149,11 @@ func emptiedBroker(in *Input, found []Problem) []Problem {
 		p.Cause, p.Action, p.Command, p.Gates = humanize.Sentences(gate.Summary, gate.Impact), gate.Action, nil, []string{gate.Gate}
 	}
 	if slices.ContainsFunc(found, func(other Problem) bool {
-		return other.ID == QuorumUnavailable || other.ID == ZooKeeperUnavailable || other.ID == SafetyAlarm && !other.Recovering && !slices.Contains(other.Gates, gates.FilesOurs)
+		otherAlarm := other.ID == SafetyAlarm && !other.Recovering && !slices.Contains(other.Gates, gates.FilesOurs)
+		return other.ID == QuorumUnavailable || other.ID == ZooKeeperUnavailable || otherAlarm
 	}) {
 		p.rank = urgent
-	} else if b := in.State.Blocked; b != nil && (b.Gate == gates.FilesOurs || b.Ends == record.EndsWithData || stuck(in, n)) {
+	} else if blockedByEmptyDisk(in, n) {
 		p.Explains = []ConditionID{StepBlocked, SafetyAlarm}
 	}
 	return []Problem{p}
@@ -161,4 +162,12 @@ func emptiedBroker(in *Input, found []Problem) []Problem {
 // Excluded explains why migrator does not wait for a lost or absent broker.
 func (n Node) Excluded() string {
 	return map[record.Absence]string{"": "accepted as lost", record.NotAdded: "not added yet", record.Removed: "removed"}[n.Absent]
+}
+
+func blockedByEmptyDisk(in *Input, n cluster.Node) bool {
+	b := in.State.Blocked
+	if b == nil {
+		return false
+	}
+	return b.Gate == gates.FilesOurs || b.Ends == record.EndsWithData || stuck(in, n)
 }

@@ -140,12 +140,15 @@ func fold(in *Input, ranked []Problem) []Problem {
 func explains(in *Input, cause, effect Problem) bool {
 	sameNodes := len(effect.Nodes) > 0 && len(lists.Without(awaitedNodes(in, effect), cause.Nodes)) == 0
 	sameGate := len(lists.Without(effect.Gates, cause.Gates)) < len(effect.Gates)
+	affectsRunningNodes := effect.harm > noHarm || effect.ID == NodeDown || effect.ID == lagging
 	switch {
 	case slices.Contains(cause.Explains, effect.ID):
 		return true
 	case effect.Recovering:
-		return cause.Recovering || cause.rank == outage || effect.ID == MetadataDiverged && slices.Contains(cause.Gates, gates.Parity) || effect.rank == background
-	case cause.ofEdits && (effect.harm > noHarm || effect.ID == NodeDown || effect.ID == lagging):
+		sameDivergence := effect.ID == MetadataDiverged && slices.Contains(cause.Gates, gates.Parity)
+		overshadowed := cause.rank == outage || effect.rank == background
+		return cause.Recovering || overshadowed || sameDivergence
+	case cause.ofEdits && affectsRunningNodes:
 		return false // an edit takes effect only at the next start
 	case cause.ID == StepBlocked && effect.rank == outage:
 		return !independentOfBlock(in, effect)
@@ -155,18 +158,28 @@ func explains(in *Input, cause, effect Problem) bool {
 	switch effect.ID {
 	case StepSlow, SoakStalled, soakReset:
 		return cause.rank < background
-	case NodeDown, PartitionsOffline, UnderMinISR, lagging:
-		return sameNodes || cause.ID == BrokersUnavailable && effect.ID != NodeDown || effect.ID == lagging && sameGate
+	case NodeDown:
+		return sameNodes
+	case PartitionsOffline, UnderMinISR:
+		return sameNodes || cause.ID == BrokersUnavailable
+	case lagging:
+		return sameNodes || cause.ID == BrokersUnavailable || sameGate
 	case CanaryCannotWrite:
 		return cause.harm > noHarm && cause.harm < dataLoss || cause.ID == BrokersUnavailable
 	case StepBlocked:
-		return sameNodes && !effect.ofEdits && (in.State.Blocked.Gate == gates.Inventory || cause.ID == BrokersUnavailable && len(in.State.Blocked.Exited) == 1)
+		if !sameNodes || effect.ofEdits {
+			return false
+		}
+		exitIsPartOfOutage := cause.ID == BrokersUnavailable && len(in.State.Blocked.Exited) == 1
+		return in.State.Blocked.Gate == gates.Inventory || exitIsPartOfOutage
 	case DualWriteStopped:
 		return cause.ID == QuorumUnavailable || cause.ID == ZooKeeperUnavailable
 	case zooKeeperDegraded:
 		return cause.ID == ZooKeeperUnavailable || sameGate
 	default:
-		return effect.rank == holding && (sameGate || cause.Recovering || effect.ID == "unobserved" && cause.rank == outage)
+		blindedByOutage := effect.ID == "unobserved" && cause.rank == outage
+		related := sameGate || cause.Recovering || blindedByOutage
+		return effect.rank == holding && related
 	}
 }
 

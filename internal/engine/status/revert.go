@@ -62,78 +62,126 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 }
 
 func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool) Revert {
-	step, stepping := activeStep(in)
-	run := in.State.Run
-	exists := r.Possible || r.Software != ""
-	expected := exists || r.Unknown && !finalizing
-	if in.reverts() {
-		mode := map[string]string{string(cluster.Initial): " (ZooKeeper mode)", string(cluster.Load): " (migration mode)"}[run.Plan.Goal()]
-		if r.Availability, r.Note = RevertInProgress, "to "+run.Plan.Goal()+mode; in.State.Blocked != nil {
-			r.Note += "; it is blocked and needs your action"
+	knownUnsafe := r.Possible && r.Safe != nil && !*r.Safe
+	expected := r.hasRoute() || r.Unknown && !finalizing
+	switch {
+	case in.reverts():
+		return r.with(RevertInProgress, revertProgress(in))
+	case in.State.Phase == "" && in.Snapshot.Ended():
+		return r.with(RevertUnavailable, "the migration is past the point of no return")
+	case r.Software == "" && nothingBegun(in):
+		return r.with(RevertUnavailable, "the migration has not begun")
+	case knownUnsafe:
+		return r.with(RevertUnsafe, truncateReason(r.Why))
+	case expected:
+		if obstructed, ok := r.obstructed(in, problems); ok {
+			return obstructed
 		}
-		return r
+		return r.unobstructed(in, problems, finalizing)
+	case r.Unknown || !in.Seen || in.State.Phase == "":
+		return r.with(RevertUnknown, "migrator cannot tell until all nodes can be read")
+	default:
+		return r.with(RevertUnavailable, r.Why)
 	}
+}
+
+func (r Revert) with(a Availability, note string) Revert {
+	r.Availability, r.Note = a, note
+	return r
+}
+
+func (r Revert) hasRoute() bool { return r.Possible || r.Software != "" }
+
+func revertProgress(in *Input) string {
+	goal := in.State.Run.Plan.Goal()
+	note := "to " + goal + map[string]string{string(cluster.Initial): " (ZooKeeper mode)", string(cluster.Load): " (migration mode)"}[goal]
+	if in.State.Blocked != nil {
+		note += "; it is blocked and needs your action"
+	}
+	return note
+}
+
+func nothingBegun(in *Input) bool {
 	znode, read := in.Snapshot.Migration.Get()
 	noControllers := read && !znode.Present && in.Course.Adoption == nil
 	firstAttempt := in.State.Phase == cluster.Initial && in.State.Reached == "" && in.State.Attempt == 1
-	if in.State.Phase == "" && in.Snapshot.Ended() {
-		r.Availability, r.Note = RevertUnavailable, "the migration is past the point of no return"
-		return r
-	}
-	if idle := r.Software == "" && run == nil; noControllers && firstAttempt && idle {
-		r.Availability, r.Note = RevertUnavailable, "the migration has not begun"
-		return r
-	}
-	if r.Possible && r.Safe != nil && !*r.Safe {
-		r.Availability, r.Note = RevertUnsafe, truncateReason(r.Why)
-		return r
-	}
+	return noControllers && firstAttempt && in.State.Run == nil
+}
+
+// obstructed reports whether the state of the cluster makes the revert unsafe or puts it on hold.
+func (r Revert) obstructed(in *Input, problems []Problem) (Revert, bool) {
 	for _, p := range problems {
-		if availability, note := r.obstacle(in, p); expected && availability != "" && !p.Recovering {
-			if r.Availability, r.Note, r.Why, r.Problem = availability, note, note, p.ID; availability == RevertUnsafe {
-				r.Safe = new(false)
-			}
-			return r
+		availability, note := r.obstacle(in, p)
+		if availability == "" || p.Recovering {
+			continue
 		}
+		r.Why, r.Problem = note, p.ID
+		if availability == RevertUnsafe {
+			r.Safe = new(false)
+		}
+		return r.with(availability, note), true
 	}
-	if expected && inheritsDivergence(in) {
-		r.Availability, r.Safe = RevertUnsafe, new(false)
-		r.Note = "ZooKeeper was missing metadata changes before the service restarted, and no recovery is confirmed yet"
-		return r
+	if inheritsDivergence(in) {
+		r.Safe = new(false)
+		return r.with(RevertUnsafe, "ZooKeeper was missing metadata changes before the service restarted, and no recovery is confirmed yet"), true
 	}
-	plannedElection := stepping && (step.Kind == plan.DrillStep || anyController(in, step.Batch)) && !slices.ContainsFunc(problems, Problem.mayHoldRevert)
-	if expected && r.needsQuorum(in) && len(in.Snapshot.Quorum) > 0 && !in.leader.Known() && !plannedElection {
-		r.Availability, r.Note = RevertOnHold, "it needs an active controller, and migrator sees none at the moment"
-		return r
+	step, stepping := activeStep(in)
+	stopsAController := stepping && (step.Kind == plan.DrillStep || anyController(in, step.Batch))
+	plannedElection := stopsAController && !slices.ContainsFunc(problems, Problem.mayHoldRevert)
+	leaderless := len(in.Snapshot.Quorum) > 0 && !in.leader.Known()
+	if r.needsQuorum(in) && leaderless && !plannedElection {
+		return r.with(RevertOnHold, "it needs an active controller, and migrator sees none at the moment"), true
 	}
-	if in.Decision.Offer != nil && in.Decision.Offer.Called() == string(cluster.Finalize) {
+	return r, false
+}
+
+func (r Revert) unobstructed(in *Input, problems []Problem, finalizing bool) Revert {
+	if revertWaitsForGates(in, problems) {
+		r.Note = "each of its restarts waits for its gates"
+	} else if offer := in.Decision.Offer; offer != nil && offer.Called() == string(cluster.Finalize) {
 		r.Note = "until you approve finalize"
 	}
-	if len(problems) > 0 && problems[0].mayHoldRevert() && !(len(problems) == 1 && awaitsOnlyRetry(in)) && (in.State.Phase != cluster.Initial || run != nil && run.Plan.Phase == cluster.Load) {
-		r.Note = "each of its restarts waits for its gates"
-	}
+	afterStep := in.State.Removing() || r.waitsForStep(in, problems)
 	switch {
-	case expected && in.State.Removing(), expected && stepping && !inSoakStep(in) && (len(in.Busy)+len(in.State.StoppedByUs()) > 0 || !exists && len(problems) == 0):
-		if r.Availability = RevertAfterStep; finalizing && !in.State.Onward {
-			r.Availability = RevertUnknown // this restart may be the point of no return
-		}
+	case afterStep && finalizing && !in.State.Onward: // this restart may be the point of no return
+		return r.with(RevertUnknown, r.Note)
+	case afterStep:
+		return r.with(RevertAfterStep, r.Note)
 	case r.Software != "":
-		r.Availability, r.Note = RevertAvailable, "to Kafka "+r.Software
-	case exists:
-		r.Availability = RevertAvailable
-	case expected:
-		r.Availability, r.Temporary, r.Note = RevertUnknown, !finalizing, "nothing is finalized, but migrator must first read ZooKeeper and every node again"
-		if silent := unreachable(in, in.Inventory.Brokers); len(silent) > 0 {
-			r.Note = "nothing is finalized, but " + nodeList(*in, silent) + " must respond first"
-		} else if age := in.Snapshot.Begun.Sub(in.Snapshot.Holder.Begun()); in.Snapshot.Holder.Known() && age >= noticeAfter {
-			r.Note = "nothing is finalized, but migrator's last read of ZooKeeper is " + formatDuration(age) + " old, and it needs a new one"
-		}
-	case r.Unknown || !in.Seen || in.State.Phase == "":
-		r.Availability, r.Note = RevertUnknown, "migrator cannot tell until all nodes can be read"
+		return r.with(RevertAvailable, "to Kafka "+r.Software)
+	case r.Possible:
+		return r.with(RevertAvailable, r.Note)
 	default:
-		r.Availability, r.Note = RevertUnavailable, r.Why
+		r.Temporary = !finalizing
+		return r.with(RevertUnknown, "nothing is finalized, but "+whyRouteUnknown(in))
 	}
-	return r
+}
+
+func revertWaitsForGates(in *Input, problems []Problem) bool {
+	run := in.State.Run
+	held := len(problems) > 0 && problems[0].mayHoldRevert()
+	repaired := held && len(problems) == 1 && awaitsOnlyRetry(in)
+	restartsBrokers := in.State.Phase != cluster.Initial || run != nil && run.Plan.Phase == cluster.Load
+	return held && !repaired && restartsBrokers
+}
+
+func (r Revert) waitsForStep(in *Input, problems []Problem) bool {
+	if _, stepping := activeStep(in); !stepping || inSoakStep(in) {
+		return false
+	}
+	acting := len(in.Busy)+len(in.State.StoppedByUs()) > 0
+	stepHidesRoute := !r.hasRoute() && len(problems) == 0
+	return acting || stepHidesRoute
+}
+
+func whyRouteUnknown(in *Input) string {
+	if silent := unreachable(in, in.Inventory.Brokers); len(silent) > 0 {
+		return nodeList(*in, silent) + " must respond first"
+	}
+	if age := in.Snapshot.Begun.Sub(in.Snapshot.Holder.Begun()); in.Snapshot.Holder.Known() && age >= noticeAfter {
+		return "migrator's last read of ZooKeeper is " + formatDuration(age) + " old, and it needs a new one"
+	}
+	return "migrator must first read ZooKeeper and every node again"
 }
 
 func (r Revert) obstacle(in *Input, p Problem) (Availability, string) {
@@ -146,7 +194,7 @@ func (r Revert) obstacle(in *Input, p Problem) (Availability, string) {
 		return RevertOnHold, "restore ZooKeeper first"
 	case p.ID == QuorumUnavailable && r.needsQuorum(in):
 		return RevertOnHold, "restore the controller quorum first"
-	case p.ID == DualWriteStopped || p.ID == MetadataDiverged || slices.Contains(p.Gates, gates.Parity) && diverged(in):
+	case p.ID == DualWriteStopped, p.ID == MetadataDiverged, slices.Contains(p.Gates, gates.Parity) && diverged(in):
 		return RevertUnsafe, "ZooKeeper is missing metadata changes"
 	case r.needsQuorum(in) && slices.Contains(p.Gates, gates.DualWrite) && failing(in, gates.DualWrite):
 		return RevertOnHold, "it cannot finish until dual write works again"
@@ -163,8 +211,9 @@ func (r Revert) needsQuorum(in *Input) bool {
 
 // mayHoldRevert is false for a problem that is over, and for one whose remedy is the revert.
 func (p Problem) mayHoldRevert() bool {
-	if slices.Contains([]ConditionID{ApplicationStopped, gates.CriticalApplications, gates.NoZKCommits}, p.ID) {
+	if slices.Contains([]ConditionID{ApplicationStopped, gates.CriticalApplications, gates.NoZKCommits, soakReset, quotaStale}, p.ID) {
 		return false
 	}
-	return p.rank < background && !p.Recovering && p.ID != soakReset && p.ID != quotaStale && (p.Command == nil || !slices.Contains([]string{"revert", "journal"}, p.Command.Verb))
+	advisesRevert := p.Command != nil && slices.Contains([]string{"revert", "journal"}, p.Command.Verb)
+	return p.rank < background && !p.Recovering && !advisesRevert
 }

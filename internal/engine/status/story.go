@@ -134,7 +134,8 @@ func problemTakesPriority(in Input, s Status, current Story) bool {
 	case in.Course.Adoption != nil && in.Decision.Verb == phases.Ask && len(in.Course.Adoption.Corrections) > 0:
 		return false // the plan is the remedy
 	case manual: // the manual action may fix the problem, unless it takes down another node
-		return p.rank <= urgent && p.ID != SectionInterrupted && p.ID != StepSlow && pending.Action.Disruptive()
+		causedByTheWait := p.ID == SectionInterrupted || p.ID == StepSlow
+		return p.rank <= urgent && !causedByTheWait && pending.Action.Disruptive()
 	case p.ID == zooKeeperDegraded: // it never alerts, so only the banner can request the repair
 		return current.ToDo == nothing && in.Hold == nil
 	case p.ID == FileEdited && !p.Recovering && phases.Paused(in.State): // a resume alone would not continue the plan
@@ -144,27 +145,41 @@ func problemTakesPriority(in Input, s Status, current Story) bool {
 	case in.State.Finished:
 		return true
 	default:
-		waits := !open || in.Decision.Verb == phases.Wait || inSoakStep(&in) || p.ID == StepSlow || p.Severity != SeverityNone
-		return waits && current.ToDo == nothing && in.Hold == nil && in.Decision.Verb != phases.Ask
+		idle := !open || in.Decision.Verb == phases.Wait || inSoakStep(&in)
+		notable := p.ID == StepSlow || p.Severity != SeverityNone
+		nothingElseToSay := current.ToDo == nothing && in.Hold == nil && in.Decision.Verb != phases.Ask
+		return (idle || notable) && nothingElseToSay
 	}
+}
+
+func (p Problem) needsRetry(in *Input) bool {
+	if p.ID != StepBlocked {
+		return false
+	}
+	b := in.State.Blocked
+	return !b.Automatic() || p.Command == nil && !b.AwaitsLock()
 }
 
 // summarize formats a problem as a summary. state is the state of migrator's current activity, and
 // blocking indicates that a problem has interrupted that activity.
 func (p Problem) summarize(in Input, state StoryState, blocking bool) Story {
 	out := Story{State: state, Problem: p.ID, Headline: p.Headline, Why: p.Cause, ToDo: p.Action, Act: p.Command, Skip: abandonAct(in), Since: stamp(p.Since)}
-	switch b := in.State.Blocked; {
-	case in.Broken != "" || b != nil:
-		if out.State = StoryStopped; p.ID == StepBlocked && (!b.Automatic() || p.Command == nil && !b.AwaitsLock()) {
+	noPlanWillRepair := in.State.Finished && blocking && !p.Recovering
+	overdue := p.ID == StepSlow || p.ID == SoakStalled
+	switch {
+	case in.Broken != "" || in.State.Blocked != nil:
+		out.State = StoryStopped
+		if p.needsRetry(&in) {
 			out.Act = retryAct(&in)
 		}
-	case p.needsOperator || in.State.Finished && blocking && !p.Recovering:
+	case p.needsOperator || noPlanWillRepair:
 		out.State = StoryYourTurn
 	case state == StoryPaused: // nothing continues when the problem ends
-	case blocking || p.Recovering || p.ID == StepSlow || p.ID == SoakStalled:
+	case blocking || p.Recovering || overdue:
 		out.State = StoryWaiting
 	}
-	if in.State.Run != nil && out.State != StoryStopped && in.Decision.Verb == phases.Wait && !in.held && !inSoakStep(&in) {
+	planWaits := in.State.Run != nil && out.State != StoryStopped && in.Decision.Verb == phases.Wait
+	if planWaits && !in.held && !inSoakStep(&in) {
 		out.Why = humanize.Sentences(out.Why, p.effectOnPlan(&in))
 	}
 	return out

@@ -174,7 +174,8 @@ func (l *Life) auditAvailability(t execute.Task, n *node, what string) {
 	l.auditScram(t.Step, what)
 	for _, cfg := range c.cfg.Nodes {
 		other := c.nodes[cfg.ID]
-		expected := other != n && other.starts > 0 && !other.removed && !c.audit.retired[other.ID] && !slices.Contains(t.Step.Batch, other.ID)
+		member := other.starts > 0 && !other.removed && !c.audit.retired[other.ID]
+		expected := member && other != n && !slices.Contains(t.Step.Batch, other.ID)
 		if t.Step.Kind == plan.FlagBack && other.broker() {
 			continue // until the flag is back, any election finalizes; that must not wait for a broker
 		}
@@ -193,7 +194,8 @@ func (l *Life) auditAvailability(t execute.Task, n *node, what string) {
 		for i, p := range c.topics[name].partitions {
 			partition := fmt.Sprintf("%s-%d", name, i)
 			since, weak := c.rules.weak[partition]
-			if weak && slices.Contains(p.isr, n.ID) && len(p.isr) <= c.topics[name].minISR && !slices.Contains(t.Step.Impact, partition) && c.shouldKnow(l.polls, since) {
+			needsNode := weak && slices.Contains(p.isr, n.ID) && len(p.isr) <= c.topics[name].minISR
+			if needsNode && !slices.Contains(t.Step.Impact, partition) && c.shouldKnow(l.polls, since) {
 				c.violate(RuleAvailability, "%s takes %s below min ISR (ISR %v)", what, partition, p.isr)
 				return
 			}
