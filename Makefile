@@ -17,7 +17,7 @@ export GOFLAGS := $(GOFLAGS) $(BUILD_FLAGS)
 # The compiler and the linters spend much of their time on garbage collection.
 lint check test: export GOGC = 400
 
-.PHONY: help build lint check test nightly affected suites results quorum sim demo rehearse jars sshd kdc chromium pictures gallery promtool hosts hosts-tools update fix fuzz bench licences install package macos vuln go clean
+.PHONY: help build lint check test nightly affected suites results quorum sim demo rehearse jars sshd kdc chromium pictures gallery promtool hosts hosts-tools update fix fuzz bench licences install package macos vuln go go-patched clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
@@ -28,6 +28,9 @@ build: go ## build bin/migrator
 
 go: # said before Go's own words, which name no remedy
 	@sh deploy/package/go.sh $(GO)
+
+go-patched: go
+	@sh deploy/package/go-patched.sh "$$($(GO) env GOVERSION)"
 
 rehearse: jars build ## migrate a real cluster on this host, from ZooKeeper to finalize
 	@$(OUT)/migrator rehearse $(ARGS)
@@ -125,7 +128,7 @@ licences: ## write the license texts of all linked modules to bin/LICENCES
 install: build licences ## install the binary, man pages, shell completions and manual under PREFIX (/usr/local)
 	sh deploy/package/install.sh $(OUT) "$(DESTDIR)$(PREFIX)"
 
-package: build licences ## build a deb, an rpm and a tar.gz for each of ARCHS, with checksums and an SBOM, in bin/package
+package: go-patched build licences ## build a deb, an rpm and a tar.gz for each of ARCHS, with checksums and an SBOM, in bin/package
 	sh deploy/package/package.sh $(OUT) $(ARCHS)
 
 macos: ## cross-compile for macOS into bin/darwin-ARCH; these binaries are untested

@@ -137,7 +137,7 @@ func buildPackage(t *testing.T, kind string) string {
 func buildPackageIn(t *testing.T, source, kind string) string {
 	t.Helper()
 	out := t.TempDir()
-	testcmd.Run(t, "make", "-C", source, "package", "OUT="+out, "ARCHS="+runtime.GOARCH)
+	testcmd.Run(t, "make", "-C", source, "package", "ALLOW_VULNERABLE_GO=1", "OUT="+out, "ARCHS="+runtime.GOARCH)
 	found, err := filepath.Glob(out + "/package/*." + kind)
 	if err != nil || len(found) != 1 {
 		t.Fatalf("%v, %v, want one %s", found, err, kind)

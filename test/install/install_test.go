@@ -33,7 +33,7 @@ func requireTools(t *testing.T, tools ...string) {
 func buildPackages(t *testing.T) string {
 	t.Helper()
 	out := t.TempDir()
-	testcmd.Run(t, "make", "-C", "../..", "package", "OUT="+out, "ARCHS="+runtime.GOARCH)
+	testcmd.Run(t, "make", "-C", "../..", "package", "ALLOW_VULNERABLE_GO=1", "OUT="+out, "ARCHS="+runtime.GOARCH)
 	return filepath.Join(out, "package")
 }
 

@@ -15,7 +15,7 @@ import (
 func TestPlatform_Arm64PackageMigratesUnderEmulation(t *testing.T) {
 	nightly(t)
 	out := t.TempDir()
-	testcmd.Run(t, "make", "-C", "../..", "package", "OUT="+out, "ARCHS=arm64")
+	testcmd.Run(t, "make", "-C", "../..", "package", "ALLOW_VULNERABLE_GO=1", "OUT="+out, "ARCHS=arm64")
 	testcmd.Run(t, "sh", "-c", `dpkg-deb --extract "$0"/package/*_arm64.deb "$0"/root`, out)
 	emulated := filepath.Join(out, "emulated")
 	if err := os.WriteFile(emulated, []byte("#!/bin/sh\n"+`exec qemu-aarch64 "${0%/*}/root/usr/bin/migrator" "$@"`), 0o700); err != nil {
