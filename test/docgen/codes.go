@@ -46,7 +46,11 @@ func Gates() string {
 	for _, g := range gates.All() {
 		p.heading(g.Name)
 		p.paragraph(g.Title + " (" + g.Code + ", " + string(g.Kind) + ")")
-		p.paragraph("If it fails: " + gates.Remedy(g.Name))
+		headline := g.Fault
+		if g.BatchFault != "" {
+			headline = "… " + g.BatchFault
+		}
+		p.paragraph(`If it fails ("` + strings.TrimSuffix(headline, ".") + `"): ` + gates.Remedy(g.Name))
 		p.paragraph(describeGateUsage(g.Name))
 		if g.Kind == gates.Availability {
 			p.paragraph("An override applies " + gates.OverrideLifetime(g.Name) + ".")

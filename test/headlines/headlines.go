@@ -1,4 +1,4 @@
-// Package headlines finds the headlines of the status in docs/troubleshooting.md.
+// Package headlines finds the headlines of the status in the manual.
 package headlines
 
 import (
@@ -10,15 +10,21 @@ import (
 	"sync"
 )
 
-// Page is the text of the page.
+var files = []string{"docs/troubleshooting.md", "docs/reference/gates.md", "test/headlines/normal.txt"}
+
+// Page is the text of the files that list headlines.
 var Page = sync.OnceValue(func() string {
 	for dir := "."; ; dir = filepath.Join(dir, "..") {
 		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			text, err := os.ReadFile(filepath.Join(dir, "docs", "troubleshooting.md"))
-			if err != nil {
-				panic(err)
+			var all []byte
+			for _, name := range files {
+				text, err := os.ReadFile(filepath.Join(dir, name))
+				if err != nil {
+					panic(err)
+				}
+				all = append(all, text...)
 			}
-			return string(text)
+			return string(all)
 		}
 	}
 })

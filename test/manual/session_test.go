@@ -29,7 +29,7 @@ func TestSessions_MatchManual(t *testing.T) {
 	program := build(t)
 	// The value is the number of plans to run before the page starts. With -1, no service is
 	// started.
-	for path, plans := range map[string]int{"test/manual/testdata/session.md": -1, "docs/first-hour.md": -1, "docs/migration.md": 0, "docs/revert.md": 3} {
+	for path, plans := range map[string]int{"test/manual/testdata/session.md": -1, "docs/first-hour.md": -1, "docs/migration.md": 0, "docs/decommission.md": 1, "docs/revert.md": 3} {
 		t.Run(path, func(t *testing.T) {
 			t.Parallel()
 			page, err := docgen.ReadPage(root, path)

@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -54,6 +55,16 @@ func TestYAMLExamples_AreValid(t *testing.T) {
 	}
 	if checked == 0 {
 		t.Error("no page has a YAML block")
+	}
+}
+
+func TestFleetExample_IsValid(t *testing.T) {
+	file, err := os.ReadFile(root + "/docs/examples/fleet.yaml")
+	if err == nil {
+		_, err = config.Parse("fleet.yaml", file)
+	}
+	if err != nil {
+		t.Fatal(err)
 	}
 }
 

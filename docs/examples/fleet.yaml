@@ -1,17 +1,5 @@
-# Example: migrate a fleet
-
-This example migrates four clusters in three waves. Staging runs at any time, and production only at night. [Change windows and many clusters](fleet.md) explains the rules.
-
-## Prerequisites
-
-- Each cluster has its [controller hosts](prepare.md), and migrator has [access to the nodes](nodes.md).
-- The [users file](authentication.md) has two approvers.
-
-## Describe the fleet
-
-Keys that start with `x-` hold what the clusters have in common.
-
-```yaml
+# Four clusters in three waves. Staging runs at any time, and production only at night.
+# Keys that start with x- hold what the clusters have in common. See ../fleet.md.
 service:
   users: /etc/migrator/users.yaml
   max_rolling: 2
@@ -75,32 +63,3 @@ migrations:
     kafka: {version: 3.9.2, bootstrap: ["payments-b1:9092", "payments-b2:9092"]}
     brokers: [{id: 1-60, host: "payments-b[1:60]", rack: [a, b, c]}]
     controllers: [{id: 3001-3003, host: "payments-c[1:3]", rack: [a, b, c]}]
-```
-
-## Migrate
-
-1. Find out what to fix, and repeat this until every cluster is ready:
-
-   ```sh
-   migrator preflight --all --report readiness.html
-   ```
-
-2. [Start the service](service.md), and approve the next plan of each wave:
-
-   ```sh
-   migrator fleet approve --wave 1
-   migrator fleet approve --wave 2
-   migrator fleet approve --wave 3
-   ```
-
-   Staging starts at once. The other plans are scheduled until the wave before them has completed the same plan and a window is open.
-
-3. Follow them with `migrator fleet status`. If anything looks wrong, run `migrator fleet pause`.
-
-4. Repeat step 2 for `load`, `hybrid` and `dual-write`. That makes twelve approvals, whatever the number of clusters. [Unattended runs](unattended.md) need fewer.
-
-5. After the soaks, repeat step 2 for `finalize`, and type the name of each cluster. In production, a second approver does the same. This cannot be undone.
-
-## Verify
-
-`migrator fleet status` shows every cluster as `Finished`. Export each cluster's [evidence](decommission.md#export-the-evidence), and then [decommission ZooKeeper](decommission.md).
