@@ -246,7 +246,9 @@ func (r *searchRun) reload(w *config.Windows, unapplied string) {
 	if r.active != nil {
 		r.waitUntil(time.Hour, r.responsive)
 		unapplied = cmp.Or(unapplied, r.active.proposed)
-		r.active.m.Reconfigure(w, unapplied)
+	}
+	for _, p := range r.all { // as the manual says, because a replaced service may get the lock back
+		p.m.Reconfigure(w, unapplied)
 	}
 	r.cfg.Windows = w
 	r.c.Order(func(o *simcluster.Orders) { o.Windows, o.Unapplied, o.ReloadedAt = w, unapplied != "", time.Now() })
