@@ -31,7 +31,7 @@ func TestServe_RejectedReloadRevokesAndGrantsNothing(t *testing.T) {
 	root.SetArgs([]string{"serve", "--config", filepath.Join(h.dir, "migrations.yaml"), "--data", t.TempDir(), "--listen", h.listen})
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { h.ended <- root.ExecuteContext(ctx); close(h.ended) }()
-	t.Cleanup(func() { cancel(); <-h.ended })
+	t.Cleanup(func() { cancel(); t.Log("serve ended with:", <-h.ended) })
 	h.awaitLog("msg=serving")
 
 	const rejected, accepted = "the configuration was rejected", "configuration reloaded"

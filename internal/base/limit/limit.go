@@ -56,7 +56,7 @@ func (l Limit) ReadFile(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer f.Close()
+	defer func() { _ = f.Close() }() // it was only read
 	if err := l.CheckFile(path); err != nil {
 		return nil, err
 	}

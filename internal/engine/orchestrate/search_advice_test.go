@@ -11,7 +11,6 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/simcluster"
 )
 
@@ -77,7 +76,7 @@ func (r *searchRun) followGate(st status.Status) bool {
 // controllerLeftDown returns the controller that the status asks the operator to start, or 0. A revert
 // may have replaced the step that refused to start it without the migration flag.
 func (r *searchRun) controllerLeftDown(st status.Status) int32 {
-	replaced := r.step.Kind == plan.Roll && r.step.Mode == cluster.KRaftMigrating && r.orders().Revert
+	replaced := r.step.Mode == cluster.KRaftMigrating && r.orders().Revert
 	for _, c := range st.Conditions {
 		if replaced && c.ID == status.NodeDown && fails(gates.QuorumFormed)(st) {
 			return c.Nodes[0]

@@ -303,6 +303,9 @@ func (l *Life) start(ctx context.Context, t execute.Task) (execute.Result, error
 		n, err := l.target(t)
 		if err == nil && n.proc == nil && t.KeepsMigrating() {
 			err = execute.RequireMigrationFlag(n.Node, n.file.data)
+			if err != nil && n.file == n.edited { // an edit has kept the flag out, so the start is the operator's
+				delete(l.c.audit.stopped, n.ID)
+			}
 		}
 		if err == nil {
 			err = l.bringUp(t.Start, n)
