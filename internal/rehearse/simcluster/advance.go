@@ -1,8 +1,9 @@
 package simcluster
 
 import (
-	"fmt"
+	"errors"
 
+	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -11,13 +12,12 @@ import (
 func (c *Cluster) Advance() {
 	defer c.hold()()
 	for _, n := range c.controllers() {
-		n.file = newContent(fmt.Appendf(nil, "process.roles=controller\nnode.id=%d\nzookeeper.connect=%s\nzookeeper.metadata.migration.enable=true\n", n.ID, zooKeeperAddress), n.Role)
+		c.render(n, cluster.KRaftMigrating, nil)
 		n.format(c.id, c.brokers()[0].file.level)
 		n.bootInstantly(c)
 	}
 	for _, n := range c.brokers() {
-		data := fmt.Appendf(firstFile(n.Node), "zookeeper.metadata.migration.enable=true\ncontroller.quorum.voters=3001@controller1:9093\ncontroller.listener.names=CONTROLLER\n")
-		n.file = newContent(data, cluster.Broker)
+		c.render(n, cluster.ZKMigrating, firstFile(n.Node))
 		n.end(c, true)
 		n.bootInstantly(c)
 	}
@@ -27,10 +27,29 @@ func (c *Cluster) Advance() {
 func (c *Cluster) AdvanceBrokers() {
 	defer c.hold()()
 	for _, n := range c.brokers() {
-		n.file = newContent(fmt.Appendf(nil, "process.roles=broker\nnode.id=%d\ncontroller.quorum.voters=3001@controller1:9093\ncontroller.listener.names=CONTROLLER\n", n.ID), cluster.Broker)
+		c.render(n, cluster.KRaft, n.file.data)
 		n.end(c, true)
 		n.bootInstantly(c)
 	}
+}
+
+// render gives a node the file that a plan would write, so that an adoption has nothing to correct.
+func (c *Cluster) render(n *node, mode cluster.Mode, current []byte) {
+	interBroker, readErr := configgen.FromBroker(firstFile(c.brokers()[0].Node))
+	q := c.cfg.Quorum
+	settings := configgen.Settings{
+		Quorum:           configgen.Quorum{Mode: q.Mode, ListenerName: q.Listener.Name, ListenerProtocol: q.Listener.Protocol, Voters: c.cfg.Inventory().Controllers},
+		ZooKeeperConnect: zooKeeperAddress, KafkaVersion: kafkaVersion, MetadataVersion: cluster.Bridge, InterBroker: interBroker,
+	}
+	var extra []configgen.Setting
+	for _, s := range n.Settings {
+		extra = append(extra, configgen.Setting{Key: s.Key, Value: s.Value})
+	}
+	rendered, err := configgen.Render(n.Node.Node, mode, current, settings, extra)
+	if err := errors.Join(readErr, err); err != nil {
+		panic(err) // the inputs are the simulator's own
+	}
+	n.file = newContent(rendered.File, n.Role)
 }
 
 // bootInstantly starts a process without a startup delay.
