@@ -1,6 +1,7 @@
 package config
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -77,15 +78,27 @@ func listedUsers(path string) []User {
 	if err != nil {
 		return nil
 	}
-	users, c := parseUsers(data)
-	if c.doc != nil {
+	users, isYAML := usersIn(data)
+	if isYAML {
 		return users
 	}
 	for _, entry := range splitBefore(listEntry, data) {
-		one, _ := parseUsers([]byte(entry))
+		one, _ := usersIn([]byte(entry))
 		users = append(users, one...)
 	}
 	return users
+}
+
+// usersIn gives no role to an entry with an error, because a key such as `disabled` may be an
+// attempt to revoke it.
+func usersIn(data []byte) (users []User, isYAML bool) {
+	users, c := parseUsers(data)
+	for i := range users {
+		if c.hasProblemIn(fmt.Sprintf("[%d]", i)) {
+			users[i].Role = ""
+		}
+	}
+	return users, c.doc != nil
 }
 
 // splitBefore returns the parts of a file that begin with a match.

@@ -34,6 +34,7 @@ func TestListedGrants_RevokeDespiteOtherErrors(t *testing.T) {
 		"rotated by appending": {service, ann + bob + edit(ann, "ja6", "xx6"), "the token of ann"},
 		"lower role":           {service, edit(ann, "approver", "viewer") + bob, "the role approver of the token of ann"},
 		"invalid role":         {service, edit(ann, "approver", "none") + bob, "the token of ann"},
+		"unknown key":          {service, ann + bob + "  disabled: true\n", "the token of bob"},
 		"broken entry":         {service, ann[:20] + "\n" + bob, "the token of ann"},
 		"empty users file":     {service, "", tokens},
 		"missing users file":   {edit(service, "users.txt", "absent"), ann + bob, tokens},
