@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/homedir"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
@@ -60,7 +61,7 @@ func newClient(cmd *cobra.Command) (*client.Client, error) {
 }
 
 func newLog(cmd *cobra.Command, level slog.Level) *slog.Logger {
-	return slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: level}))
+	return slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: level, ReplaceAttr: cmdline.ReplaceAttr}))
 }
 
 // loadFile reads migrations.yaml; that it is absent is a fault of the command line.

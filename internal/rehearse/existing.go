@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
@@ -188,7 +189,7 @@ func openLog(out string, verbose bool, stderr io.Writer) (*slog.Logger, func() e
 	if verbose {
 		to = io.MultiWriter(f, stderr)
 	}
-	return slog.New(slog.NewTextHandler(to, nil)), f.Close, nil
+	return slog.New(slog.NewTextHandler(to, &slog.HandlerOptions{ReplaceAttr: cmdline.ReplaceAttr})), f.Close, nil
 }
 
 // standsStill are the gates that hold something up, for the report.

@@ -1,0 +1,22 @@
+package cmdline_test
+
+import (
+	"errors"
+	"log/slog"
+	"strings"
+	"testing"
+
+	"migrator/internal/base/cmdline"
+	"migrator/test/pastetest"
+)
+
+func TestReplaceAttr_ALoggedValueStaysOneWord(t *testing.T) {
+	for _, value := range append(pastetest.Values(), "a';id;'z") {
+		var line strings.Builder
+		log := slog.New(slog.NewTextHandler(&line, &slog.HandlerOptions{ReplaceAttr: cmdline.ReplaceAttr}))
+		log.Warn("failed", "error", errors.New(cmdline.New("ls %v", value).Code()))
+		if words := pastetest.Words(t, strings.Split(line.String(), "`")[1]); len(words) != 2 {
+			t.Errorf("the shell reads %q in %s", words, &line)
+		}
+	}
+}
