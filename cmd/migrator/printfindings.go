@@ -74,7 +74,7 @@ func printFindings(w io.Writer, doc preflight.Report, all bool) error {
 		}
 	}
 	out.printf("\n")
-	writeNotChecked(out, groups[groupNotChecked])
+	writeNotChecked(out, groups)
 	if !all {
 		out.printf("%d of %d checks passed or do not apply (--all lists them).\n", len(groups[groupPassed]), len(doc.Findings))
 	}
@@ -94,13 +94,18 @@ func writeResult(out *screen, doc preflight.Report, groups map[group][]preflight
 	out.styled(alarm, "%s: %s. The plan %s cannot start.\n", doc.Name, counts, cmp.Or(doc.PlanName, string(doc.Plan)))
 }
 
-func writeNotChecked(out *screen, list []preflight.Finding) {
+func writeNotChecked(out *screen, groups map[group][]preflight.Finding) {
 	byCause := map[string][]string{}
-	for _, f := range list {
+	for _, f := range groups[groupNotChecked] {
 		byCause[f.Behind] = append(byCause[f.Behind], f.Code)
 	}
 	for _, cause := range slices.Sorted(maps.Keys(byCause)) {
-		out.printf("Not checked because of %s: %s.\n", cause, strings.Join(byCause[cause], ", "))
+		codes := strings.Join(byCause[cause], ", ")
+		if slices.ContainsFunc(groups[groupPassed], func(f preflight.Finding) bool { return f.Code == cause }) {
+			out.printf("Not checked: %s. The related check %s found nothing.\n", codes, cause)
+		} else {
+			out.printf("Not checked because of %s: %s.\n", cause, codes)
+		}
 	}
 }
 

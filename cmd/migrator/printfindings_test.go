@@ -65,3 +65,13 @@ func TestPreflight_EachHeadlineAgreesWithItsResult(t *testing.T) {
 		}
 	}
 }
+
+func TestPreflight_DoesNotBlameACheckThatPassed(t *testing.T) {
+	got := printed(t, nil, []findings.Finding{
+		{Row: findings.Row{Code: "MIG348"}, Verdict: findings.Clear},
+		{Row: findings.Row{Code: "MIG421"}, Verdict: findings.Skipped, Behind: "MIG348"},
+	}, false)
+	if !strings.Contains(got, "Not checked: MIG421. The related check MIG348 found nothing.") {
+		t.Error(got)
+	}
+}
