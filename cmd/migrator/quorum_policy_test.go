@@ -49,12 +49,13 @@ func newLostQuorum(t *testing.T) *lostQuorum {
 	t.Cleanup(receiver.Close)
 	var ports []any
 	for range 4 {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
+		// A client's port refuses connections, and no parallel test can listen on it.
+		conn, err := net.Dial("tcp", receiver.Listener.Addr().String())
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer l.Close()
-		ports = append(ports, l.Addr().(*net.TCPAddr).Port)
+		t.Cleanup(func() { _ = conn.Close() })
+		ports = append(ports, conn.LocalAddr().(*net.TCPAddr).Port)
 	}
 	q.log.Write(t, q.logs, 1, 1)
 	q.originalContents = fmt.Sprintf("node.id=1\nprocess.roles=controller\nlog.dirs=%s\ncontroller.listener.names=CONTROLLER\n", q.logs) +
