@@ -132,9 +132,7 @@ func TestReleasedDataDirectory_StartsItsScheduledPlan(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		due := time.Now().Add(70 * time.Minute)
 		sim := simcluster.New(simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second})
-		serveUntil(t, sim, t.TempDir(), func(_ *orchestrate.Machine, st status.Status) bool {
-			return st.RunStatus == status.NeedsApproval && st.Plan.Name == "load"
-		})
+		serveUntil(t, sim, t.TempDir(), offers("load"))
 		asProvisionedByRelease10(t, sim)
 		time.Sleep(time.Until(due) - time.Minute) // virtual
 		next := serveUntil(t, sim, unpackFixture(t, "ad08a1c9", "scheduled"), func(_ *orchestrate.Machine, st status.Status) bool {
