@@ -8,15 +8,17 @@ import (
 
 	"migrator/internal/base/buildinfo"
 	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 	"migrator/test/testcmd"
 )
 
-// previousRelease is the last of the 0.1.0 builds whose stored data has a fixture.
-const previousRelease = "ad08a1c9"
+// packagedService is the service of a released deb. The current deb is at /new.deb on its host.
+type packagedService struct{ *hostCluster }
 
-func TestDeb_UpgradesAServiceInTheMiddleOfASoak(t *testing.T) {
+func startRelease(t *testing.T, commit, soak string) packagedService {
+	t.Helper()
 	requireHosts(t)
-	oldDeb, newDeb := buildPackageIn(t, testcmd.Export(t, previousRelease), "deb"), buildPackage(t, "deb")
+	oldDeb, newDeb := buildPackageIn(t, testcmd.Export(t, commit), "deb"), buildPackage(t, "deb")
 	m := startHosts(t, buildMigrator(t))
 	m.cli = func(args ...string) (string, error) {
 		return m.try(append([]string{"exec", "ops", "/usr/bin/migrator"}, args...)...)
@@ -26,13 +28,15 @@ func TestDeb_UpgradesAServiceInTheMiddleOfASoak(t *testing.T) {
 	m.on("ops", "dpkg -i /old.deb")
 	m.writeConfig("z1", "z2", "z3")
 	m.on("ops", "install -d -o migrator /var/lib/migrator/.ssh", "install -o migrator -m 600 /root/key /root/.ssh/known_hosts /var/lib/migrator/.ssh",
-		"sed 's,/root/key,/var/lib/migrator/.ssh/key,; s/duration: 10s/duration: 60s/' "+config+" > /etc/migrator/migrations.yaml",
+		"sed 's,/root/key,/var/lib/migrator/.ssh/key,; s/duration: 10s/duration: "+soak+"/' "+config+" > /etc/migrator/migrations.yaml",
 		"echo KAFKA_PASSWORD=unused >> /etc/migrator/environment", "systemctl enable --now migrator")
 	m.waitForDashboard()
-	before := m.drive(20*time.Minute, func(s status.Status) bool {
-		return s.Soak != nil && s.Soak.ElapsedSeconds >= 20 && s.Soak.ElapsedSeconds < s.Soak.RequiredSeconds
-	})
+	return packagedService{m}
+}
 
+// upgrade installs the current deb, and requires that the running plan continues.
+func (m packagedService) upgrade(t *testing.T, running *status.Plan) status.Status {
+	t.Helper()
 	t.Log(m.on("ops", "dpkg --refuse-downgrade --skip-same-version -i /new.deb 2>&1"))
 	m.waitForDashboard()
 	if metrics, err := m.httpGet("/metrics"); !strings.Contains(metrics, fmt.Sprintf("version=%q", buildinfo.Current().Release)) {
@@ -40,16 +44,60 @@ func TestDeb_UpgradesAServiceInTheMiddleOfASoak(t *testing.T) {
 	}
 	after, err := m.status()
 	must(t, err)
-	if after.Plan == nil || !after.Plan.Running || after.Plan.Digest != before.Plan.Digest || after.Soak == nil {
+	if after.Plan == nil || !after.Plan.Running || after.Plan.Digest != running.Digest {
 		t.Fatalf("the approved plan does not continue: %s", after.Headline)
 	}
-	t.Logf("figure: %.0f s of soak before the upgrade, %.0f s after it", before.Soak.ElapsedSeconds, after.Soak.ElapsedSeconds)
+	return after
+}
+
+// finish completes the migration, and passes each status to check.
+func (m packagedService) finish(t *testing.T, check func(status.Status)) {
+	t.Helper()
 	end := m.drive(20*time.Minute, func(s status.Status) bool {
-		if s.Soak != nil && s.Soak.ElapsedSeconds < before.Soak.ElapsedSeconds {
-			t.Fatalf("the soak lost time: %+v", *s.Soak)
-		}
+		check(s)
 		return s.RunStatus == status.Finished
 	})
 	assertCanaryIntact(t, end)
 	m.on("ops", "/usr/bin/migrator evidence payments --out /root/evidence", "cd /root/evidence", "sha256sum --check --quiet SHA256SUMS")
+}
+
+func TestDeb_UpgradesAServiceInTheMiddleOfASoak(t *testing.T) {
+	m := startRelease(t, "ad08a1c9", "60s")
+	before := m.drive(20*time.Minute, func(s status.Status) bool {
+		return s.Soak != nil && s.Soak.ElapsedSeconds >= 20 && s.Soak.ElapsedSeconds < s.Soak.RequiredSeconds
+	})
+	after := m.upgrade(t, before.Plan)
+	if after.Soak == nil {
+		t.Fatalf("the soak has ended: %s", after.Headline)
+	}
+	t.Logf("figure: %.0f s of soak before the upgrade, %.0f s after it", before.Soak.ElapsedSeconds, after.Soak.ElapsedSeconds)
+	m.finish(t, func(s status.Status) {
+		if s.Soak != nil && s.Soak.ElapsedSeconds < before.Soak.ElapsedSeconds {
+			t.Fatalf("the soak lost time: %+v", *s.Soak)
+		}
+	})
+}
+
+func TestDeb_UpgradesAServiceInTheMiddleOfLoad(t *testing.T) {
+	m := startRelease(t, "dee25b82", "10s")
+	loads := func(s status.Status) bool { return s.Plan != nil && s.Plan.Name == string(cluster.Load) }
+	restarts := map[string]bool{}
+	before := m.drive(20*time.Minute, func(s status.Status) bool {
+		if loads(s) && s.Step != nil && s.Step.StoppedNode() {
+			restarts[s.Step.ID] = true
+		}
+		return len(restarts) == 2
+	})
+	m.upgrade(t, before.Plan)
+	m.finish(t, func(s status.Status) {
+		if loads(s) && s.RunStatus == status.NeedsApproval {
+			t.Fatalf("load needs another approval: %s", s.Headline)
+		}
+	})
+	for _, host := range []string{"k1", "k2", "k3"} {
+		starts := m.on(host, "grep -c 'Registered signal handlers' /var/log/kafka/broker/server.log")
+		if strings.TrimSpace(starts) != "3" && len(m.restarted) == 0 {
+			t.Errorf("%s has started %s times, want once and two restarts", host, starts)
+		}
+	}
 }

@@ -228,6 +228,7 @@ suites:
     package: test/hosts
     tests:
       - TestDeb_UpgradesAServiceInTheMiddleOfASoak
+      - TestDeb_UpgradesAServiceInTheMiddleOfLoad
 
   - name: platforms
     prepare: sh test/nightly/tools.sh qemu-aarch64:qemu-user
