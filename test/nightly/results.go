@@ -112,7 +112,8 @@ func updateResult(root, name string, update func(*result)) error {
 	return writeResults(root, localResults, results)
 }
 
-// publish writes the results that are committed with a release.
+// publish writes the results that are committed with a release. It also writes those of an
+// incomplete run, so that another host can continue it.
 func publish(root string, states []state) error {
 	results := map[string]result{}
 	var missing []string
@@ -121,8 +122,11 @@ func publish(root string, states []state) error {
 			missing = append(missing, s.Name)
 		}
 	}
+	if err := writeResults(root, releasedResults, results); err != nil {
+		return err
+	}
 	if len(missing) > 0 {
 		return fmt.Errorf("not every suite has passed with the version in %s; run `make nightly SUITE=%q`", releaseFile, strings.Join(missing, " "))
 	}
-	return writeResults(root, releasedResults, results)
+	return nil
 }

@@ -40,7 +40,11 @@ func TestRelease_NeedsEverySuiteAndPublishesTheResults(t *testing.T) {
 	c.commit()
 	c.passes(selection{names: []string{"alpha"}}, "alpha")
 	if err := c.publish(); err == nil || !strings.Contains(err.Error(), `"beta gamma"`) {
-		t.Errorf("published the passes of another version: %v", err)
+		t.Errorf("accepted the passes of another version: %v", err)
+	}
+	c.commit()
+	if err := os.Remove(filepath.Join(c.root, localResults)); err != nil { // as on another host
+		t.Fatal(err)
 	}
 	c.passes(affected, "beta gamma")
 	if err := errors.Join(c.publish(), os.Remove(filepath.Join(c.root, localResults))); err != nil {
