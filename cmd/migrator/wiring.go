@@ -17,12 +17,12 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"migrator/internal/base/cmdline"
 	"migrator/internal/base/homedir"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/server/client"
+	"migrator/internal/server/service"
 )
 
 // usualServer is where a service listens that nobody told otherwise.
@@ -61,7 +61,7 @@ func newClient(cmd *cobra.Command) (*client.Client, error) {
 }
 
 func newLog(cmd *cobra.Command, level slog.Level) *slog.Logger {
-	return slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: level, ReplaceAttr: cmdline.ReplaceAttr}))
+	return service.NewLogger(cmd.ErrOrStderr(), level)
 }
 
 // loadFile reads migrations.yaml; that it is absent is a fault of the command line.

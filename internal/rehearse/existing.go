@@ -11,7 +11,6 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
@@ -189,7 +188,7 @@ func openLog(out string, verbose bool, stderr io.Writer) (*slog.Logger, func() e
 	if verbose {
 		to = io.MultiWriter(f, stderr)
 	}
-	return slog.New(slog.NewTextHandler(to, &slog.HandlerOptions{ReplaceAttr: cmdline.ReplaceAttr})), f.Close, nil
+	return service.NewLogger(to, slog.LevelInfo), f.Close, nil
 }
 
 // standsStill are the gates that hold something up, for the report.

@@ -1,4 +1,4 @@
-package cmdline_test
+package service
 
 import (
 	"errors"
@@ -10,10 +10,10 @@ import (
 	"migrator/test/pastetest"
 )
 
-func TestReplaceAttr_ALoggedValueStaysOneWord(t *testing.T) {
+func TestNewLogger_ALoggedValueStaysOneWord(t *testing.T) {
 	for _, value := range append(pastetest.Values(), "a';id;'z") {
 		var line strings.Builder
-		log := slog.New(slog.NewTextHandler(&line, &slog.HandlerOptions{ReplaceAttr: cmdline.ReplaceAttr}))
+		log := NewLogger(&line, slog.LevelInfo)
 		log.Warn("failed", "error", errors.New(cmdline.New("ls %v", value).Code()))
 		if words := pastetest.Words(t, strings.Split(line.String(), "`")[1]); len(words) != 2 {
 			t.Errorf("the shell reads %q in %s", words, &line)
