@@ -40,7 +40,7 @@ func alarm(s record.State, in Situation) (Decision, bool) {
 		return Decision{}, false
 	}
 	v := failing[0]
-	return Decision{Verb: Block, Blocked: blocking(record.Blocked{What: v.Gate + ": " + v.Evidence, ToDo: v.ToDo, Action: v.Action, Gate: v.Gate}, fault(v.Gate), humanize.Sentences(v.Reason().Summary, v.Impact))}, true
+	return Decision{Verb: Block, Blocked: blocking(record.Blocked{What: v.Gate + ": " + v.Evidence, ToDo: v.ToDo, Action: v.Action, Gate: v.Gate}, v.Headline(), humanize.Sentences(v.Reason().Summary, v.Impact))}, true
 }
 
 const outside = "Nodes were changed outside this migration."

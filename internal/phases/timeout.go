@@ -29,5 +29,5 @@ func timedOut(s record.State, in Situation, step plan.Step) record.Blocked {
 		}
 		b.ToDo, b.Action = v.ToDo+retry, v.Action+retry
 	}
-	return blocking(b, fault(v.Gate), humanize.Sentences(fmt.Sprintf("%s (the step timed out after %s)", b.Awaited.Summary, in.StepTimeout), v.Impact))
+	return blocking(b, v.Headline(), humanize.Sentences(fmt.Sprintf("%s (the step timed out after %s)", b.Awaited.Summary, in.StepTimeout), v.Impact))
 }

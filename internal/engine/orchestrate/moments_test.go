@@ -115,6 +115,7 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 		{"hybrid offered", "all brokers crash", 30 * time.Second, `^\[Critical, critical\] All brokers are unavailable`},
 		{"hybrid offered", "no broker facts", 30 * time.Second, `migrator cannot reach brokers.*The canary can write`},
 		{"hybrid offered", "no quorum facts", 30 * time.Second, `No controller reports the state of the quorum`},
+		{"hybrid offered", "stale quorum facts", 45 * time.Second, `No controller reports the state of the quorum.*no recent response`},
 		{"load roll", "broker lags", 8 * time.Second, `^\[Waiting, none\] Waiting for broker 3`},
 		{"hybrid roll", "drops dynamic configs", 90 * time.Second, `migrator stopped it; do not start it manually \|`},
 		{"dual-write drill", "controller crashes", 90 * time.Second, `drill is overdue.*stops no further controller`},
@@ -227,6 +228,29 @@ func (r *run) reach(t *testing.T, at stage) status.Status {
 		t.Fatalf("%s was not reached: %s", at.name, s.Detail)
 	}
 	return s
+}
+
+func TestHistory_NamesWhatAnAlarmObserved(t *testing.T) {
+	for _, tt := range []struct {
+		stage, want string
+		fault       func(*simcluster.Cluster)
+	}{
+		{"load offered", "A broker is not registered in ZooKeeper.", func(c *simcluster.Cluster) { c.Crash(3, true) }},
+		{"hybrid offered", gates.MissingFile, func(c *simcluster.Cluster) { c.Reinstall(3) }},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c, store := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
+			r := begin(t, c, store, afterEntry, nil)
+			defer r.end()
+			r.reach(t, stageNamed(tt.stage))
+			tt.fault(c)
+			time.Sleep(time.Minute)
+			synctest.Wait()
+			if blocks := packOf(t, c, store).Blocked; len(blocks) != 1 || blocks[0].Headline != tt.want {
+				t.Errorf("%s: recorded %+v, want %q", tt.stage, blocks, tt.want)
+			}
+		})
+	}
 }
 
 func TestBanner_OffersTheLogOfTheNodeThatFailed(t *testing.T) {

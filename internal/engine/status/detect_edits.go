@@ -57,7 +57,9 @@ func (p Problem) aboutEdits(in *Input) Problem {
 	}
 	p.ofEdits, p.Nodes, p.Headline = true, ids, "The properties file of "+nodeList(*in, ids)+" was modified outside migrator."
 	p.Cause = "the content differs from what migrator recorded, in " + humanize.List(paths, namedAtOnce)
-	if in.Blobs != nil {
+	if !slices.ContainsFunc(ids, func(id int32) bool { file, _ := in.Snapshot.Files[id].Get(); return file.Exists }) {
+		p.Headline, p.Cause = gates.MissingFile, "there is no "+humanize.List(paths, namedAtOnce)
+	} else if in.Blobs != nil {
 		if recorded, err := in.Blobs.Get(in.State.Files[ids[0]]); err == nil {
 			file, _ := in.Snapshot.Files[ids[0]].Get()
 			lines := diffgroup.ChangedLines(plan.Diff{Unified: configgen.Diff("", recorded, file.Content)})

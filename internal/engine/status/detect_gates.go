@@ -103,7 +103,7 @@ func underWay(in *Input, v gates.Judged) bool {
 }
 
 func gateProblem(in *Input, v gates.Verdict) Problem {
-	p := Problem{Headline: faultOf(v.Gate), Cause: v.Reason().Summary, Action: v.Action}
+	p := Problem{Headline: v.Headline(), Cause: v.Reason().Summary, Action: v.Action}
 	if v.Impact != "" {
 		p.Cause = humanize.Sentences(sanitize.Brief(p.Cause, 2*maxWhyBytes), v.Impact)
 	}

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -93,13 +94,19 @@ func describeQuorumOutage(in *Input, _ []subject) Problem {
 		c.Headline = "The controller quorum has no majority: " + nodeList(*in, c.Nodes) + " unreachable."
 	case in.Pulse.Judge(in.Snapshot, controllers).Verdict == quorum.TwoLeaders:
 		c.Headline, c.Cause = "Two controllers claim to be the active controller.", "the metadata log may have forked"
-	case !slices.ContainsFunc(controllers, func(n cluster.Node) bool { return in.Snapshot.Quorum[n.ID].Known() }):
+	case !slices.ContainsFunc(controllers, func(n cluster.Node) bool { return describedQuorumLately(in, n.ID) }):
 		c.Headline = "No controller reports the state of the quorum."
 		c.Cause = fmt.Sprintf("%d of %d controllers respond, but their DescribeQuorum fails (%s). Assume that the quorum is down: %s",
-			up, len(controllers), truncateReason(in.Snapshot.Quorum[controllers[0].ID].Cause()), withoutQuorum(in))
+			up, len(controllers), truncateReason(cmp.Or(in.Snapshot.Quorum[controllers[0].ID].Cause(), "no recent response")), withoutQuorum(in))
 	}
 	c.Cause = humanize.Sentences(c.Cause, canaryWrites(in))
 	return c
+}
+
+// describedQuorumLately ignores an old response, whose high watermark cannot show whether the quorum commits.
+func describedQuorumLately(in *Input, id int32) bool {
+	answer := in.Snapshot.Quorum[id]
+	return answer.Known() && in.Snapshot.Begun.Sub(answer.Begun()) < quorum.Patience
 }
 
 // currentLeader brings the cause of a failed drill up to date.

@@ -54,6 +54,7 @@ func TestBuild_ReportsProblemsAfterFinish(t *testing.T) {
 			in.State.Phase = cluster.Finalize
 			for i := 0; i < 20 && tt.name == "no leader"; i++ { // an election may take a few seconds
 				in.Snapshot.Begun = in.Snapshot.Begun.Add(time.Second)
+				in.Snapshot.Quorum[3003] = facts.Known(facts.Quorum{}, "test", in.Snapshot.Begun)
 				in.Pulse = in.Pulse.See(in.Snapshot, in.Config.Inventory().Controllers)
 				in.Monitor = in.Monitor.Observe(in, gates.Memory{})
 			}

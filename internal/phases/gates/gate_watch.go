@@ -108,6 +108,7 @@ func judgeInventory(l *look) {
 		if !l.v.Revert && !rolls && l.v.Phase == cluster.Initial && l.v.Plan.Index() <= cluster.Initial.Index() && len(missing) > 0 {
 			l.todo = advice{"Kafka waits indefinitely for an absent broker that has replicas assigned.", "Start the broker, or correct migrations.yaml and reload the service."}
 			l.bad("", "in migrations.yaml but not in /brokers/ids: %s", idList(missing))
+			l.headline("A broker is not registered in ZooKeeper.")
 		}
 	}
 	lg, ok := peek(l, l.v.Snapshot.Log)
@@ -197,6 +198,9 @@ func judgeFilesOurs(l *look) {
 	l.pass("%s unchanged", humanize.Count(count, "file is", "files are"))
 }
 
+// MissingFile is the headline for a properties file that is gone, as after a host was reinstalled.
+const MissingFile = "A node's properties file is missing."
+
 // sameFile compares a node's file with a hash; an empty one means that there is no file.
 func (l *look) sameFile(n cluster.Node, want string) {
 	f, ok := on(l, n, n.Name()+"'s properties file", l.v.Snapshot.Files)
@@ -209,6 +213,9 @@ func (l *look) sameFile(n cluster.Node, want string) {
 	}
 	if have != want {
 		l.bad("", "the properties file of %s has hash %s, expected %s", n.Name(), short(have), short(want))
+		if !f.Exists {
+			l.headline(MissingFile)
+		}
 		if l.v.Edits[n.ID].Harmless {
 			l.harmless++
 		}

@@ -55,6 +55,8 @@ type Verdict struct {
 	Accepted   bool // failed, and a person accepted exactly these subjects
 	// Summary is the evidence without znodes, epochs and offsets. Impact and Action are the two parts of ToDo.
 	Summary, Impact, Action string
+	// Fault is set if the gate has observed something more specific than its usual failure. See Headline.
+	Fault string
 	// WaitsFor names the failing gate that explains this one, which was not judged by itself.
 	WaitsFor string
 	// Harmless: the gate fails only for edits that an operator can accept, or for stale quotas.

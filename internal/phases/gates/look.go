@@ -44,6 +44,7 @@ type problem struct {
 	subject string
 	text    string
 	detail  string // offsets and epochs, which a summary leaves out
+	fault   string // replaces the gate's headline if every problem has the same one
 }
 
 // migration is the name for the commands in advice.
@@ -57,6 +58,16 @@ func (l *look) bad(subject, format string, args ...any) {
 // detail adds internals to the problem that was noted last.
 func (l *look) detail(format string, args ...any) {
 	l.problems[len(l.problems)-1].detail = ": " + fmt.Sprintf(format, args...)
+}
+
+// headline names the problem that was noted last, where the gate's own headline would mislead.
+func (l *look) headline(fault string) { l.problems[len(l.problems)-1].fault = fault }
+
+func (l *look) sharedFault() string {
+	if slices.ContainsFunc(l.problems, func(p problem) bool { return p.fault != l.problems[0].fault }) {
+		return ""
+	}
+	return l.problems[0].fault
 }
 
 // unsure notes, once, something that must be known and is not.
@@ -135,6 +146,7 @@ func (l *look) verdict(info Info) Verdict {
 	out := Verdict{Gate: info.Name, Kind: info.Kind, Source: listed(l.sources, "; "), ObservedAt: l.oldest}
 	switch {
 	case len(l.problems) > 0:
+		out.Fault = l.sharedFault()
 		l.fail(&out)
 	case len(l.missing) > 0:
 		out.Evidence, out.Summary = undetermined+listed(l.missing, "; "), cmp.Or(l.firstMissing, l.missing[0])

@@ -28,6 +28,12 @@ type Reason struct {
 	Summary string `json:"summary"`
 }
 
+// Headline states the failure in one sentence.
+func (v Verdict) Headline() string {
+	info, _ := Describe(v.Gate)
+	return cmp.Or(v.Fault, info.Fault)
+}
+
 // Reason returns why the gate does not pass.
 func (v Verdict) Reason() Reason {
 	return Reason{Gate: v.Gate, Unknown: v.Result == Unknown, Summary: cmp.Or(v.Summary, v.Evidence)}
