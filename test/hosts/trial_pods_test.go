@@ -11,6 +11,7 @@ import (
 	settings "migrator/internal/config"
 	"migrator/internal/remote"
 	"migrator/internal/remote/kube"
+	"migrator/internal/remote/noderead"
 )
 
 const (
@@ -82,6 +83,23 @@ func TestTrialPods_InAGovernedNamespace(t *testing.T) {
 	run("exhausted ResourceQuota", func() {
 		g.quota("pods: 1")
 		g.expectFault("exceeded quota")
+	})
+	run("a policy that the next broker pod violates", func() {
+		g.expectSuccessor("")
+		g.require("pods", `!has(object.spec.initContainers)`) // migrator adds one
+		g.expectSuccessor("denied request")
+	})
+	run("a policy that only a StatefulSet's pods meet", func() {
+		g.require("pods", `object.metadata.ownerReferences[0].kind == 'StatefulSet' && object.spec.hostname == object.metadata.name`)
+		g.expectSuccessor("")
+	})
+	run("a quota that the broker fills", func() {
+		g.quota("pods: 1")
+		g.expectSuccessor("")
+	})
+	run("a quota that the broker exceeds", func() {
+		g.quota("pods: 0")
+		g.expectSuccessor("exceeded quota")
 	})
 	run("Secrets in the output", func() {
 		g.before(`echo rejected ${USERS#*,} and; cat /files/store; exit 7`)
@@ -227,6 +245,16 @@ func (g *governedLab) expectFault(want string) {
 	g.t.Helper()
 	faults, err := g.broker.TryEntrypoint(g.t.Context(), trialClusterID, [][]byte{[]byte(trialZKFile)})
 	checkFaults(g.t, faults, err, want)
+}
+
+// expectSuccessor runs the check that precedes the broker's stop. want is empty if the stop is allowed.
+func (g *governedLab) expectSuccessor(want string) {
+	g.t.Helper()
+	n := settings.Node{Access: settings.Access{Kind: settings.Kubernetes, Pod: g.broker.Pod}, Properties: "/etc/hostname"}
+	_, err := noderead.StartupHazards(g.t.Context(), remote.NewPod(g.broker.Pod, nil), n, nil)
+	if (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+		g.t.Errorf("got %v, want %q", err, want)
+	}
 }
 
 // checkFaults expects a known result, without any fault if want is empty.

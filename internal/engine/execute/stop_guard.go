@@ -53,7 +53,7 @@ func requireRestartable(ctx context.Context, m config.Migration, node remote.Nod
 	return requireLoadable(ctx, m, node, n)
 }
 
-// uninspectedFiles is the finding whose waiver allows a restart without the check of the node's files.
+// uninspectedFiles is the finding whose waiver allows a restart without the check of the node's files and pod admission.
 const uninspectedFiles = "MIG360"
 
 // requireLoadable keeps a node running if its next start would fail on a file or directory.
@@ -75,7 +75,7 @@ func requireLoadable(ctx context.Context, m config.Migration, node remote.Node, 
 	case !running: // the stop takes nothing away
 		return nil
 	case err != nil:
-		return fmt.Errorf("%w: cannot check that %s would start again: %w. Let migrator read its files, or check them manually and waive %s in migrations.yaml", ErrNotBegun, label(n), err, uninspectedFiles)
+		return fmt.Errorf("%w: cannot check that %s would start again: %w. Remove that cause, or check the node manually and waive %s in migrations.yaml", ErrNotBegun, label(n), err, uninspectedFiles)
 	}
 	files := slices.Sorted(maps.Keys(hazards))
 	first := hazards[files[0]]

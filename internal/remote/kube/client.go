@@ -191,7 +191,7 @@ func (c *client) open(ctx context.Context, method, path, contentType string, bod
 	if strings.TrimSpace(status.Message) == "" {
 		status.Message = "kubectl cannot reach the API server; check `kubectl get pods` as the service's user"
 	}
-	return nil, &StatusError{resp.StatusCode, sanitize.Line(strings.TrimSpace(status.Message))}
+	return nil, &StatusError{resp.StatusCode, sanitize.Cause(strings.TrimSpace(status.Message))}
 }
 
 const (
