@@ -343,7 +343,7 @@ func (r *repair) executePlan(j *recoveryrun.Journal) error {
 	ctx, stop := untilInterrupted(r.cmd)
 	defer stop()
 	announceEnd := r.announceStart(ctx, j.Last())
-	err := j.Resume(ctx, r.target.cluster, r.printProgress)
+	err := j.Resume(ctx, r.target.cluster, r.target.selector, r.printProgress)
 	if announceEnd(err); err != nil {
 		return fmt.Errorf("%w\nThe plan is unfinished, and nodes may be stopped. Do not start any node unless the step asks for it. %s", err, r.nextAfterFailure(j.Last()))
 	}

@@ -90,7 +90,7 @@ func restoreFinding(row findings.Row, kept facts.Finding) findings.Finding {
 		f.Items = append(f.Items, findings.Item{Where: p.Where, Seen: p.Seen, Fix: p.Fix})
 	}
 	if kept.More > 0 {
-		f.Items = append(f.Items, findings.Item{Where: humanize.Count(kept.More, "more location", "more locations"), Seen: "not listed", Fix: "Run `migrator preflight --json` to list all locations."})
+		f.Items = append(f.Items, findings.Item{Where: humanize.Count(kept.More, "more location", "more locations"), Seen: "not listed", Fix: "Run preflight with --json to list all locations."})
 	}
 	if kept.Unknown || len(f.Items) == 0 {
 		f.Verdict = findings.Unknown

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/engine/dryrun"
 	"migrator/internal/engine/status"
@@ -76,7 +77,7 @@ type Report struct {
 // Of builds a report from a cluster's phase and gate results.
 func Of(s dryrun.Seen, m config.Migration) Report {
 	doc := Report{Name: m.Name, Plan: s.Offered, PlanName: s.Next.Name, Passed: true, Problems: status.Outages(m, s.Located.Phase, s.Snapshot)}
-	doc.addFinding(checkPhase(s))
+	doc.addFinding(checkPhase(s, m.Name))
 	if s.ClusterID != "" {
 		doc.ClusterID = &s.ClusterID
 	}
@@ -194,7 +195,7 @@ func newSafetyFinding(code, title string) Finding {
 	return Finding{Code: code, Severity: string(findings.Block), Kind: kindOf(gates.Safety), Title: title, Verdict: "pass", Items: []Item{}}
 }
 
-func checkPhase(s dryrun.Seen) Finding {
+func checkPhase(s dryrun.Seen, migration string) Finding {
 	f := newSafetyFinding(codePhase, titlePhase)
 	f.Evidence, f.Source = s.Located.Why, "all brokers"
 	switch {
@@ -206,9 +207,9 @@ func checkPhase(s dryrun.Seen) Finding {
 		f.ToDo = "Make sure that every broker in migrations.yaml is reachable. The phase is determined from their modes."
 	case s.Located.Refused != "":
 		f.Verdict, f.Evidence, f.Blocks = "fail", s.Located.Refused, true
-		f.ToDo = "Run `migrator quorum status`, and follow its advice."
+		f.ToDo = "Run " + cmdline.For(migration, "migrator quorum status").Code() + ", and follow its advice."
 		if s.Snapshot.HalfReverted() {
-			f.ToDo = "Run `migrator revert --to initial`. A running controller would overwrite ZooKeeper with outdated metadata."
+			f.ToDo = "Run " + cmdline.For(migration, "migrator revert --to initial").Code() + ". A running controller would overwrite ZooKeeper with outdated metadata."
 		}
 	}
 	return f

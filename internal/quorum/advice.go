@@ -31,7 +31,7 @@ type adviser struct {
 func (h Health) ToDo(selector Selector, m config.Migration) []string {
 	a := adviser{h, selector, m}
 	if h.Superseded {
-		return []string{"Do not start or recover these controllers: " + SupersededReason + ".", "Complete the rollback with `migrator revert --to initial`."}
+		return []string{"Do not start or recover these controllers: " + SupersededReason + ".", "Complete the rollback with " + cmdline.For(m.Name, "migrator revert --to initial").Code() + "."}
 	}
 	if len(h.voters(isPlanned)) > 0 {
 		return a.adviseAroundPlannedStops()

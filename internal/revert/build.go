@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
@@ -275,7 +276,7 @@ func (b *backBuilder) unrecorded(n config.Node, mode cluster.Mode, before string
 		err = fmt.Errorf("the journal does not contain the properties file that broker %d had in %s mode, and there is no backup next to %s. It cannot be derived, because %v: "+
 			"get that file from configuration management or a backup, put it on the node as `%s.migrator-<first 12 digits of its SHA-256>.bak`, and repeat the command", n.ID, mode, n.Properties, why, n.Properties)
 		if planner.CanJoin(n) && !b.in.State.Adopt {
-			err = fmt.Errorf("%w. If the broker was added during the migration and no revert has begun, run `migrator node add --node %d` instead", err, n.ID)
+			err = fmt.Errorf("%w. If the broker was added during the migration and no revert has begun, run %s instead", err, cmdline.For(b.In.Migration.Name, "migrator node add --node %v", n.ID).Code())
 		}
 	}
 	return e, known, err

@@ -44,7 +44,7 @@ func unknownFlag(s record.State, snap facts.Snapshot, inv cluster.Inventory) str
 		if f := snap.Files[n.ID]; s.Run != nil && !f.Known() && slices.ContainsFunc(s.Run.Plan.Steps, func(step plan.Step) bool {
 			return step.Writes(n.ID) != "" && (step.Kind == plan.FlagBack && s.Pending(step) || step.Kind == plan.Roll && !s.Run.OpenedAtOf[step.ID].IsZero())
 		}) {
-			return fmt.Sprintf("it is unknown whether controller %d has migration enabled (%s): run `migrator pause`, and restore the connection to its host", n.ID, f.Cause())
+			return fmt.Sprintf("it is unknown whether controller %d has migration enabled (%s): pause the migration, and restore the connection to its host", n.ID, f.Cause())
 		}
 	}
 	return ""

@@ -50,15 +50,24 @@ func TestSuggestedCommands_AreNotConcatenated(t *testing.T) {
 }
 
 // A service with several migrations rejects a command without a name.
-func TestSuggestedCommands_NameTheMigrationInTheStatus(t *testing.T) {
+func TestSuggestedCommands_NameTheMigration(t *testing.T) {
 	unnamed := regexp.MustCompile("`migrator (advance|pause|resume|retry|revert|status|preflight|(migration|node|gate|quorum) [a-z-]+)(`| --)")
+	takesNoName := strings.NewReplacer("`migrator quorum inspect`", "", "`migrator quorum --help`", "")
+	advisers := []string{"internal/engine", "internal/kafka", "internal/phases", "internal/preflight", "internal/quorum", "internal/revert"}
+	exempt := []string{
+		"internal/phases/person.go",              // shown beside the complete command
+		"internal/engine/diagnosis/diagnosis.go", // names commands that are running
+		// The catalog describes the steps of every migration.
+		"internal/phases/catalog/member.go", "internal/phases/catalog/upgrade.go",
+		// The consequences of a quorum plan are part of its digest, which must not depend on --config.
+		"internal/quorum/recovery/fork.go", "internal/quorum/recovery/grow.go", "internal/quorum/recovery/recover.go",
+	}
 	for _, f := range sources(t) {
-		// The description of a manual action has no name at hand, and is shown beside the complete command.
-		if !slices.Contains([]string{"internal/engine/status", "internal/phases", "internal/phases/gates"}, f.pkg) || f.at == "internal/phases/person.go" {
+		if !slices.ContainsFunc(advisers, func(dir string) bool { return under(f.pkg, dir) }) || slices.Contains(exempt, f.at) {
 			continue
 		}
 		eachString(f.ast, func(at token.Pos, text, _ string) {
-			if found := unnamed.FindString(text); found != "" {
+			if found := unnamed.FindString(takesNoName.Replace(text)); found != "" {
 				t.Errorf("%s: build %s with cmdline.For, which adds the migration's name", f.fset.Position(at), found)
 			}
 		})

@@ -33,6 +33,8 @@ const stopGrace = 20 * time.Second
 type Quorum struct {
 	Cluster config.Migration
 	Plan    recovery.Plan
+	// Selector identifies the cluster in suggested commands.
+	Selector quorum.Selector
 	// Label distinguishes the backups of this run from those of other runs.
 	Label string
 	Blob  func(sum string) ([]byte, error)
@@ -166,7 +168,7 @@ func (q *Quorum) checkLostNodesDown(ctx context.Context) error {
 	for _, address := range q.Plan.Off {
 		group.Go(func() error {
 			if reach, _ := quorumread.Dial(ctx, address); !reach.Gone() {
-				return recovery.Refuse("%s responds at the address of a lost controller: stop it permanently. If no controller has been made the only voter yet, you can instead keep it and discard this plan with `migrator quorum rejoin --replan`", address)
+				return recovery.Refuse("%s responds at the address of a lost controller: stop it permanently. If no controller has been made the only voter yet, you can instead keep it and discard this plan with %s", address, q.replanCommand())
 			}
 			return ctx.Err()
 		})

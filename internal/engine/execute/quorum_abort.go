@@ -77,7 +77,7 @@ func (q *Quorum) checkUncommitted(ctx context.Context, seed member) error {
 			return err
 		}
 		if recovery.HoldsCommitted(f.Log, q.Plan.Epoch, id == seed.ID) {
-			return recovery.Refuse("the forced quorum has committed since the abort was planned: %s has %s. Nothing was restored. Start %s, then run `migrator quorum rejoin --replan`", m.Name(), f.Position(), seed.Name())
+			return recovery.Refuse("the forced quorum has committed since the abort was planned: %s has %s. Nothing was restored. Start %s, then run %s", m.Name(), f.Position(), seed.Name(), q.replanCommand())
 		}
 	}
 	return nil

@@ -18,7 +18,11 @@ import (
 // A plan may be resumed days after it was approved. The checks in this file verify that the
 // reason for which a step disrupts a controller still holds.
 
-const replanHint = "Run `migrator quorum status`, and discard this plan with `migrator quorum rejoin --replan`"
+func (q *Quorum) replanHint() string {
+	return "Run " + q.Selector.Command("status").Code() + ", and discard this plan with " + q.replanCommand()
+}
+
+func (q *Quorum) replanCommand() string { return q.Selector.Command("rejoin", "--replan").Code() }
 
 // observe queries the controllers of a cluster, and its brokers if no controller commits.
 func (q *Quorum) observe(ctx context.Context, m config.Migration) (quorum.Observation, error) {
@@ -68,7 +72,7 @@ func (q *Quorum) checkStillLeaderless(ctx context.Context) error {
 	case err != nil:
 		return err
 	case len(leaders) > 0:
-		return recovery.Refuse("controller %s has become the leader since the recovery was planned, so the recovery does not continue. %s", leaders[0].Name(), replanHint)
+		return recovery.Refuse("controller %s has become the leader since the recovery was planned, so the recovery does not continue. %s", leaders[0].Name(), q.replanHint())
 	case len(o.Witnesses) > 0: // not a refusal, because a broker that has just started also applies records
 		return fmt.Errorf("broker %d receives new metadata, so a quorum works that this host cannot reach: check the network and the lost controllers", o.Witnesses[0])
 	}
@@ -82,7 +86,7 @@ func (q *Quorum) checkSeedUnused(seed int32) check {
 		controllers.Kafka.Bootstrap = nil
 		o, err := q.observe(ctx, controllers)
 		if leaders := o.Leaders(); len(leaders) > 0 && (leaders[0].Answer.Epoch >= q.Plan.Epoch || quorum.Judge(o).IsAlive(seed)) {
-			return recovery.Refuse("controller %s has become the leader since the abort was planned, and its quorum includes controller %d. Nothing was restored. %s", leaders[0].Name(), seed, replanHint)
+			return recovery.Refuse("controller %s has become the leader since the abort was planned, and its quorum includes controller %d. Nothing was restored. %s", leaders[0].Name(), seed, q.replanHint())
 		}
 		return err
 	}
@@ -100,7 +104,7 @@ func (q *Quorum) checkNotFollowing(id int32) check {
 func (q *Quorum) findLeaderWithout(ctx context.Context, id int32) (quorum.Controller, error) {
 	o, leader, err := q.findLeader(ctx)
 	if err == nil && quorum.Judge(o).IsAlive(id) {
-		err = recovery.Refuse("controller %d is a healthy voter again, so the plan is out of date. %s", id, replanHint)
+		err = recovery.Refuse("controller %d is a healthy voter again, so the plan is out of date. %s", id, q.replanHint())
 	}
 	return leader, err
 }

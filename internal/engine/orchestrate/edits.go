@@ -3,6 +3,7 @@ package orchestrate
 import (
 	"maps"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/planner"
@@ -26,7 +27,7 @@ func (c *commander) acceptEdits(r request) error {
 			return refuse("not-now", 3, "rejected: %s", why)
 		}
 		first := &built.Plan.Steps[0]
-		first.Warnings = append(first.Warnings, endedPlans(s, edits)...)
+		first.Warnings = append(first.Warnings, endedPlans(c.cfg.Name, s, edits)...)
 	}
 	if err := requireDigest(r, built.Plan); err != nil {
 		return err
@@ -51,9 +52,9 @@ func (c *commander) acceptEdits(r request) error {
 }
 
 // endedPlans warns of each plan that the edits outdate.
-func endedPlans(s record.State, edits []record.Edit) (warnings []string) {
+func endedPlans(migration string, s record.State, edits []record.Edit) (warnings []string) {
 	if s.Restarting() {
-		warnings = append(warnings, "This ends the running restart. Run `migrator node restart` again for the remaining nodes.")
+		warnings = append(warnings, "This ends the running restart. Run "+cmdline.For(migration, "migrator node restart").Code()+" again for the remaining nodes.")
 		s.Run, s.Suspended = s.Suspended.Run, nil
 	}
 	if phases.Outdates(s, edits) {

@@ -91,7 +91,7 @@ func TestAccept_AfterLoad(t *testing.T) {
 			f.nodes("restart", "brokers")
 			f.c.EditLine(4, "num.io.threads=16")
 			f.expect("a warning", func(s status.Status) bool { return s.Severity != status.SeverityNone })
-			if p := f.node("accept", 4); !strings.Contains(strings.Join(p.Steps[0].Warnings, ""), "`migrator node restart` again") {
+			if p := f.node("accept", 4); !strings.Contains(strings.Join(p.Steps[0].Warnings, ""), "`migrator node restart simulated` again") {
 				f.t.Errorf("warnings: %q", p.Steps[0].Warnings)
 			}
 			f.expect("the next plan", isOffered("hybrid"))

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/execute"
@@ -39,7 +40,7 @@ func (c *commander) approveRepair(w waiting) (err error, again bool) {
 	case !known || !snap.Holder.Known() || len(lost) == 0 && snap.ZKTopics.Begun().Before(w.since):
 		return refuse("not-now", 3, "rejected: the topics or /controller have not been read yet; repeat the command"), true
 	case len(lost) == 0:
-		return refuse("no-plan", 3, "rejected: no topic has an ID that migrator can write back; `migrator preflight` lists other faults"), false
+		return refuse("no-plan", 3, "rejected: no topic has an ID that migrator can write back; %s lists other faults", cmdline.For(c.cfg.Name, "migrator preflight").Code()), false
 	}
 	p, err := planner.BuildRepair(c.cfg.Name, c.rec.state.ClusterID, c.rec.state.Phase, lost)
 	if err != nil {

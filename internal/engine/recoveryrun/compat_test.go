@@ -38,7 +38,7 @@ func TestGoOn_ResumesJournalOfEarlierRelease(t *testing.T) {
 	}
 	defer func() { _ = j.Close() }()
 	var told []string
-	err = j.Resume(t.Context(), config.Migration{Nodes: []config.Node{n}, Gates: config.Gates{StepTimeout: time.Minute}}, func(line string) { told = append(told, line) })
+	err = j.Resume(t.Context(), config.Migration{Nodes: []config.Node{n}, Gates: config.Gates{StepTimeout: time.Minute}}, nil, func(line string) { told = append(told, line) })
 	if err != nil || j.Last().Open() || !j.Runs[0].GivenUp || fmt.Sprint(told) != "[[2/2] stop]" {
 		t.Errorf("%v: told %q, runs %+v", err, told, j.Runs)
 	}

@@ -17,6 +17,7 @@ import (
 	"migrator/internal/config/secrets"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/execute"
+	"migrator/internal/quorum"
 	"migrator/internal/quorum/recovery"
 )
 
@@ -207,10 +208,10 @@ func (j *Journal) Approve(p recovery.Plan) error {
 
 // Resume executes the remaining steps of the last run and reports the progress of each. It repeats
 // a step that was started but has no recorded outcome.
-func (j *Journal) Resume(ctx context.Context, m config.Migration, report func(line string)) error {
+func (j *Journal) Resume(ctx context.Context, m config.Migration, selector quorum.Selector, report func(line string)) error {
 	run := j.Last()
 	reportDetail := func(text string) { report(Indented(secrets.Redact(text))) }
-	executor := execute.Quorum{Cluster: m, Plan: run.Plan, Label: run.At.UTC().Format("20060102T150405Z"), Blob: j.store.Blobs().Get,
+	executor := execute.Quorum{Cluster: m, Selector: selector, Plan: run.Plan, Label: run.At.UTC().Format("20060102T150405Z"), Blob: j.store.Blobs().Get,
 		Emergency: run.Emergency != nil,
 		Waits:     func(why string) { reportDetail("waiting: " + why) }}
 	for run.Open() {

@@ -42,7 +42,7 @@ func resumeFixture(t *testing.T, fixture string) {
 		t.Errorf("Peek on an open journal returned %v, want ErrLocked", err)
 	}
 	var lines []string
-	err = j.Resume(t.Context(), stoppedCluster(2), func(line string) { lines = append(lines, line) })
+	err = j.Resume(t.Context(), stoppedCluster(2), nil, func(line string) { lines = append(lines, line) })
 	if err != nil || j.Last().Open() || !slices.Equal(lines, []string{"[2/2] stop controller 2"}) {
 		t.Errorf("Resume: output %q, error %v", lines, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -17,7 +18,9 @@ import (
 const Page = "kafka-alerts.md in the manual"
 
 // Remedy corrects a fault of a Report.
-const Remedy = "Give the controllers the brokers' agents, JMX options and exporter rules, on free ports. Then run `migrator node restart --node controllers`."
+func Remedy(migration string) string {
+	return "Give the controllers the brokers' agents, JMX options and exporter rules, on free ports. Then run " + cmdline.For(migration, "migrator node restart --node controllers").Code() + "."
+}
 
 const (
 	movingMetrics = "After the metadata migration, only the controllers report ActiveControllerCount, OfflinePartitionsCount, PreferredReplicaImbalanceCount, " +

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -59,7 +60,7 @@ func Final(m config.Migration, snap facts.Snapshot) (map[int32][]byte, error) {
 			last = coming[len(coming)-1]
 		}
 		if last.Mode != cluster.KRaft {
-			return nil, fmt.Errorf("the final file of %s cannot be rendered: run `migrator preflight` for the cause", n.Name())
+			return nil, fmt.Errorf("the final file of %s cannot be rendered: run %s for the cause", n.Name(), cmdline.For(m.Name, "migrator preflight").Code())
 		}
 		files[n.ID] = last.File
 	}

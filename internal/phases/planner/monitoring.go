@@ -3,6 +3,7 @@ package planner
 import (
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/monitoring"
 )
 
@@ -15,12 +16,12 @@ func (b *Builder) monitoringWarnings() []string {
 	}
 	seen, known := fact.Get()
 	if !known {
-		return append(monitoring.Report{}.Advice(), "The controllers' metrics have not been checked yet. `migrator preflight` checks them, and prints the scrape targets.")
+		return append(monitoring.Report{}.Advice(), "The controllers' metrics have not been checked yet. "+cmdline.For(b.In.Migration.Name, "migrator preflight").Code()+" checks them, and prints the scrape targets.")
 	}
 	report := monitoring.Assess(b.In.Migration.Inventory(), seen)
 	problems := slices.Concat(groupProblems("Metrics could not be checked: ", report.Unchecked), groupProblems("Metrics are missing: ", report.Faults))
 	if len(report.Faults) > 0 {
-		problems = append(problems, monitoring.Remedy)
+		problems = append(problems, monitoring.Remedy(b.In.Migration.Name))
 	}
 	return append(problems, report.Advice()...)
 }

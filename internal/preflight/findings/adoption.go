@@ -28,7 +28,7 @@ func checkUncorrectedConfigs(l *look) {
 			nodes[seen] = append(nodes[seen], c.Node)
 		}
 	}
-	l.foundOnNodes(nodes, Remedy(codeUncorrected))
+	l.foundOnNodes(nodes, l.remedy(codeUncorrected))
 }
 
 // corrections returns the known differences. MIG467 reports an error.
@@ -64,7 +64,7 @@ func checkAnonymousSuperUsers(l *look) {
 	listener := l.anonymousListener()
 	for _, n := range l.controllerNodes() {
 		if listener != "" && slices.Contains(principals(l.superUsersOf(n, first)), anonymous) {
-			l.found(n.Name(), anonymous+" is a super user, and the brokers' listener "+listener+" accepts anonymous clients", Remedy("MIG468"))
+			l.found(n.Name(), anonymous+" is a super user, and the brokers' listener "+listener+" accepts anonymous clients", l.remedy("MIG468"))
 		}
 	}
 }
@@ -92,6 +92,6 @@ var newSingleController = row{Row{Code: "MIG471", Severity: Block, Kind: gates.A
 
 func (l *look) checkSingleController(running bool, code string) {
 	if all := l.controllerNodes(); len(all) == 1 && l.s.Snapshot.API[all[0].ID].Known() == running {
-		l.found(all[0].Name(), "it is the only voter", Remedy(code))
+		l.found(all[0].Name(), "it is the only voter", l.remedy(code))
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -155,7 +156,7 @@ func (l *look) anonymousNodesMustBeSuper(first propertiesFile) {
 	}
 	fix := "Use SASL or TLS in quorum.listener, and make the nodes' principals super users."
 	if l.s.Snapshot.Log.Known() {
-		fix = "The listener of a running quorum cannot be changed, so run `migrator revert --to initial` first. " + fix
+		fix = "The listener of a running quorum cannot be changed, so run " + cmdline.For(l.s.Migration.Name, "migrator revert --to initial").Code() + " first. " + fix
 	}
 	if l.anonymousListener() == "" {
 		users := strings.Join(append(principals(first.value("super.users")), anonymous), ";")

@@ -36,7 +36,7 @@ func checkFailingLogins(l *look) {
 			l.found(n.Name(), "its logins cannot be checked: "+why, "Allow migrator to run commands as the controller's user. Alternatively, verify the logins manually, and override the gate "+gates.ControllerLogins+".")
 		}
 		for _, fault := range checks[n.ID].Faults {
-			l.found(n.Name(), "it "+fault, Remedy("MIG457"))
+			l.found(n.Name(), "it "+fault, l.remedy("MIG457"))
 		}
 	}
 }

@@ -3,6 +3,7 @@ package findings
 import (
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -40,7 +41,7 @@ func checkFailingEntrypoints(l *look) {
 		default:
 			faults, _ := need(l, "the entrypoint of the "+s.where(), l.s.Entrypoints[s.Nodes[0].ID], "Make sure that its first pod is running, and that migrator may create pods, as in deploy/kubernetes/migrator.yaml.")
 			for _, fault := range faults {
-				l.found(s.where(), fault, Remedy("MIG379"))
+				l.found(s.where(), fault, l.remedy("MIG379"))
 			}
 		}
 	})
@@ -49,7 +50,8 @@ func checkFailingEntrypoints(l *look) {
 		switch {
 		case n.Composed() && l.s.getsNewImage(n) && l.s.Migration.Route == config.Express && l.s.awaitsMigration():
 			// This would never become known, and an operator can override only a known fault.
-			nodes[untriedImage] = append(nodes[untriedImage], n)
+			fault := untriedImage + cmdline.For(l.s.Migration.Name, "migrator gate override --gate preflight-availability --reason TEXT").Code()
+			nodes[fault] = append(nodes[fault], n)
 		case !l.s.NeedsTrialContainer(n):
 		case !l.s.StorageLosses[n.ID].Known():
 			l.behind(lostStorageCode)
@@ -60,12 +62,12 @@ func checkFailingEntrypoints(l *look) {
 			}
 		}
 	}
-	l.foundOnNodes(nodes, Remedy("MIG379"))
+	l.foundOnNodes(nodes, l.remedy("MIG379"))
 }
 
 const (
 	lostStorageCode = "MIG380"
-	untriedImage    = "its entrypoint was not tried, because the express route changes the image and the mode in one restart: set route: documented, or rehearse the service and use `migrator gate override --gate preflight-availability --reason TEXT`"
+	untriedImage    = "its entrypoint was not tried, because the express route changes the image and the mode in one restart: set route: documented, or rehearse the service and use "
 	usableCompose   = "Make sure that `docker compose` works on the node's host for the user in `access`, and that its properties file can be read."
 )
 

@@ -7,6 +7,7 @@ package findings
 import (
 	"fmt"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
@@ -171,7 +172,7 @@ func CheckWaivers(f config.File) []config.Problem {
 			case !known:
 				p.Message = fmt.Sprintf("%s is not a finding code; `migrator findings` lists the codes", sanitize.Line(w.Code))
 			case severity == Block:
-				p.Message = w.Code + " is a blocking finding and cannot be waived: fix its cause. An availability finding can be overridden with `migrator gate override` when its plan is offered"
+				p.Message = w.Code + " is a blocking finding and cannot be waived: fix its cause. An availability finding can be overridden with " + cmdline.For(m.Name, "migrator gate override").Code() + " when its plan is offered"
 			case severity == Info:
 				p.Message = w.Code + " is informational and does not need a waiver"
 			default:

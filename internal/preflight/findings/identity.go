@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
@@ -154,7 +155,7 @@ func checkForeignFolders(l *look) {
 		for _, d := range dirs {
 			if foreign := d.Exists && d.ClusterID != id; foreign && sameID {
 				l.found(metaOf(n, d), fmt.Sprintf("cluster.id is %s, but /cluster/id is %s, so no broker can register", d.ClusterID, id),
-					"If this controller serves another cluster, correct migrations.yaml. Otherwise, run `migrator revert --to initial`, and let migrator provision the controllers.")
+					"If this controller serves another cluster, correct migrations.yaml. Otherwise, run "+cmdline.For(l.s.Migration.Name, "migrator revert --to initial").Code()+", and let migrator provision the controllers.")
 			}
 		}
 	}

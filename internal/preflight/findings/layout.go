@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/slashpath"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
@@ -48,7 +49,7 @@ func (l *look) crowded(what string, place func(cluster.Node) string) {
 	for p, ids := range at {
 		if len(controllers) > 1 && quorum.Losing(len(ids), len(controllers)) != quorum.GoesOn {
 			l.found(what+" "+p, fmt.Sprintf("controllers %s of %d", strings.Join(ids, ", "), len(controllers)),
-				"Spread the controllers so that no "+what+" has a majority. With only two sites, losing one of them requires a quorum recovery. `migrator quorum plan` shows the effect of each failure and suggests better layouts.")
+				"Spread the controllers so that no "+what+" has a majority. With only two sites, losing one of them requires a quorum recovery. "+cmdline.For(l.s.Migration.Name, "migrator quorum plan").Code()+" shows the effect of each failure and suggests better layouts.")
 		}
 	}
 }

@@ -17,7 +17,7 @@ func (l *look) monitoring() monitoring.Report {
 func checkUnmonitoredControllers(l *look) {
 	report := l.monitoring()
 	for _, p := range report.Faults {
-		l.found(p.Node, p.Text, Remedy("MIG480"))
+		l.found(p.Node, p.Text, l.remedy("MIG480"))
 	}
 	for _, p := range report.Unchecked {
 		l.unsure("the metrics of "+p.Node+": "+p.Text, "Verify in your monitoring system that every controller reports OfflinePartitionsCount.")

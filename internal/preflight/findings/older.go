@@ -62,7 +62,7 @@ func (l *look) removedConfig(f propertiesFile, c configdef.Change, value string)
 		l.found(f.at(c.Key), seen+"; the value is not in the properties file", "Move it from --override or the start script into the properties file. The plan software then translates it.")
 	case value == c.Was:
 	case quota == "":
-		l.found(f.at(c.Key), seen, Remedy("MIG455"))
+		l.found(f.at(c.Key), seen, l.remedy("MIG455"))
 	case !slices.ContainsFunc(l.entities("clients"), func(e entity) bool { return e.name == configdef.Default && e.values[quota] != "" }):
 		l.found(f.at(c.Key), seen, fmt.Sprintf("Set the same limit as a dynamic default, which takes effect without a restart: %s",
 			configdef.Alter(l.bootstrap(), "clients", configdef.Default).With("--add-config %v=%v", quota, value)))

@@ -1,18 +1,22 @@
 package findings
 
 import (
+	"migrator/internal/base/cmdline"
 	"migrator/internal/kafka/monitoring"
 	"migrator/internal/phases/gates"
 )
 
 // Remedy returns the general remedy for a finding. Preflight prints a specific one, with names and
 // paths, for each occurrence.
-func Remedy(code string) string { return remedies()[code] }
+func Remedy(code string) string { return remedies("")[code] }
+
+// remedy is Remedy with the migration's name in its commands.
+func (l *look) remedy(code string) string { return remedies(l.s.Migration.Name)[code] }
 
 // deleteZnodeCommand deletes the znode whose path is appended to it.
 const deleteZnodeCommand = "zookeeper-shell.sh CONNECT delete "
 
-func remedies() map[string]string {
+func remedies(migration string) map[string]string {
 	const (
 		repairTopic      = "Do not restart a broker yet. If the brokers still serve the topic, write the znode that preflight prints, and delete /controller. Otherwise, rebuild the znode from the partition directories, or delete the topic."
 		setAgain         = "Set the values again under the intended name with kafka-configs.sh, and remove the misnamed znode."
@@ -35,7 +39,7 @@ func remedies() map[string]string {
 		"MIG209": "If the znode cannot be parsed, do not restart a broker before you have written the content that preflight prints. After the migration, finalize any features that you still need with kafka-features.sh.",
 		"MIG210": "Check that the addresses in kafka.bootstrap are reachable, and that kafka.tls and kafka.sasl (or kafka.client_properties) match their listener.",
 		"MIG211": repairTopic,
-		"MIG212": "If the brokers use an ID for the topic, do not restart a broker: run `migrator migration repair`, which writes that ID back. Only if no replica has an ID, restart the broker that is the controller.",
+		"MIG212": "If the brokers use an ID for the topic, do not restart a broker: run " + cmdline.For(migration, "migrator migration repair").Code() + ", which writes that ID back. Only if no replica has an ID, restart the broker that is the controller.",
 		"MIG213": "Do not restart a broker yet, because no broker can become the controller while two topics have one ID. If MIG212 reports one of the topics, fix that finding. Otherwise, remove the copied znode, whose topic has no partition directory on any broker: zookeeper-shell.sh CONNECT deleteall /brokers/topics/TOPIC",
 		"MIG214": repairTopic,
 		"MIG215": "If the brokers serve the partition, do not restart the controller yet, because its successor would reset the leader epoch and the ISR. Write the state that preflight prints first.",
@@ -116,9 +120,9 @@ func remedies() map[string]string {
 		"MIG323": "Configure the same authorizer on all brokers, because the controllers get only one.",
 		"MIG324": copyACLs,
 		"MIG325": "Enable SASL or TLS on the listeners, and make the principals of all nodes super users on the controllers and the brokers.",
-		"MIG467": "If the migration was started by hand, restart no further node, and approve the service's plan adopt, which corrects these nodes (docs/adopt.md). Otherwise, follow `migrator status`.",
-		"MIG468": "Remove User:ANONYMOUS from the controllers' super.users, and use SASL or TLS on the controller listener. If the controllers already run with PLAINTEXT, run `migrator revert --to initial` first.",
-		"MIG469": "You can continue. For production, run `migrator revert --to initial`, and migrate with three controllers.",
+		"MIG467": "If the migration was started by hand, restart no further node, and approve the service's plan adopt, which corrects these nodes (docs/adopt.md). Otherwise, follow " + cmdline.For(migration, "migrator status").Code() + ".",
+		"MIG468": "Remove User:ANONYMOUS from the controllers' super.users, and use SASL or TLS on the controller listener. If the controllers already run with PLAINTEXT, run " + cmdline.For(migration, "migrator revert --to initial").Code() + " first.",
+		"MIG469": "You can continue. For production, run " + cmdline.For(migration, "migrator revert --to initial").Code() + ", and migrate with three controllers.",
 		"MIG471": "List three or five controllers. For a test cluster, you can override this finding.",
 		"MIG326": "Write each user as User:NAME, exactly as Kafka builds the name, and separate users with semicolons.",
 		"MIG327": sameEncoderSecret,
@@ -153,7 +157,7 @@ func remedies() map[string]string {
 		"MIG357": "Check whether the topic exists and whether you need the data. Kafka does not remove it.",
 		"MIG358": "Follow the remedy that preflight gives for each directory. Move one away only if it is not assigned to the broker, or if the partition's leader has the correct ID.",
 		"MIG359": "Enable it before the migration, or expect partitions to be offline for several seconds at each restart.",
-		"MIG360": "Allow migrator to run find and stat on the node's log directories and keystores. Until then, it restarts the node only if you waive this finding or use manual access.",
+		"MIG360": "Allow migrator to run find and stat on the node's log directories and keystores, and make sure that its namespace admits its pod. Until then, it restarts the node only if you waive this finding or use manual access.",
 		"MIG361": "Give the node five minutes to stop: set TimeoutStopSec=300 in its unit, or raise its container's stop timeout.",
 		"MIG362": "Move the config from the unit or start script into the properties file, and restart the node.",
 		"MIG363": "Add `deliver` to migrations.yaml, or start Kafka with a static properties file and without these variables.",
@@ -162,9 +166,9 @@ func remedies() map[string]string {
 		"MIG375": "Bind the Role in deploy/kubernetes/migrator.yaml to migrator's user or service account.",
 		"MIG376": "Meet the requirements in kubernetes.md in the manual, and apply the controllers' manifest.",
 		"MIG377": "Turn off automated sync until the chart has the exported values. For an operator, use its own migration procedure.",
-		"MIG379": "Correct the chart's values, the Compose file or the node's `settings`. If Kubernetes rejects a trial pod, make room for it or exempt the label migrator/trial from the policy, and verify that a restarted broker's pod would be admitted. If a container fails only because of the restrictions of a trial, override this finding with `migrator gate override --gate preflight-availability --reason TEXT`.",
+		"MIG379": "Correct the chart's values, the Compose file or the node's `settings`. If Kubernetes rejects a trial pod, make room for it or exempt the label migrator/trial from the policy. If a container fails only because of the restrictions of a trial, override this finding with " + cmdline.For(migration, "migrator gate override --gate preflight-availability --reason TEXT").Code() + ".",
 		"MIG380": moveContainerData,
-		"MIG378": "Do not upgrade or synchronize the release until it has the values from `migrator migration export --format helm`.",
+		"MIG378": "Do not upgrade or synchronize the release until it has the values from " + cmdline.For(migration, "migrator migration export --format helm").Code() + ".",
 		"MIG364": "Specify the files that Kafka's log4j.properties writes, or a command that follows the log and keeps running.",
 		"MIG365": "Give the controller the heap size that preflight recommends (KAFKA_HEAP_OPTS).",
 		"MIG366": "Prevent the tool from writing the file during the migration, or change the configs at their source.",
@@ -207,7 +211,7 @@ func remedies() map[string]string {
 		"MIG411": "Read preflight's explanation for each key, and set the value that you want in the file.",
 		"MIG412": "Read preflight's explanation for each key, and replace the key with its KRaft equivalent.",
 		"MIG421": "Correct the file.",
-		"MIG422": "migrator generated this file; `migrator plan --phase PHASE` shows it. If the config that Kafka names was copied from the brokers' files, correct it there. Otherwise, override it in the node's `settings` in migrations.yaml, and report a migrator bug.",
+		"MIG422": "migrator generated this file; " + cmdline.For(migration, "migrator plan --phase PHASE").Code() + " shows it. If the config that Kafka names was copied from the brokers' files, correct it there. Otherwise, override it in the node's `settings` in migrations.yaml, and report a migrator bug.",
 		"MIG423": "No action is required. To be sure, run kafka-storage.sh info --config FILE on the node; the file is invalid only if the tool prints an exception.",
 		"MIG431": gates.DeniedWritesRemedy,
 		"MIG441": "Install the version on the host, or correct `software` in migrations.yaml. Keep the previous version there for a revert.",
@@ -224,9 +228,9 @@ func remedies() map[string]string {
 		"MIG452": "Install a release that has the fix.",
 		"MIG453": "Read the upgrade notes of that version, and rehearse with it. A newer migrator may know it.",
 		"MIG454": "To keep a present default, set the config on the brokers before the plan upgrade.",
-		"MIG455": "Replace the config as preflight describes. If the cluster does not depend on it, override this finding with `migrator gate override --gate preflight-availability --reason TEXT`.",
+		"MIG455": "Replace the config as preflight describes. If the cluster does not depend on it, override this finding with " + cmdline.For(migration, "migrator gate override --gate preflight-availability --reason TEXT").Code() + ".",
 		"MIG456": "To keep a present default, set the config on the brokers before the plan software.",
-		"MIG457": "Correct the keytab, certificate or permission. Restart a controller whose JAAS file has changed. To change its `settings`, run `migrator revert --to initial` first.",
+		"MIG457": "Correct the keytab, certificate or permission. Restart a controller whose JAAS file has changed. To change its `settings`, run " + cmdline.For(migration, "migrator revert --to initial").Code() + " first.",
 		"MIG458": "Give each controller its own principal, user or keystore, in a JAAS file or in its `settings`.",
 		"MIG459": "Correct the unit or its environment file on the controller's host, and run systemctl daemon-reload.",
 		"MIG460": "Check the named condition on the controller's host, and waive this finding. If migrator lacks a permission, allow it to read the unit's environment files and to run commands as its user.",
@@ -234,7 +238,7 @@ func remedies() map[string]string {
 		"MIG462": "Follow the remedy that preflight gives for each path, before the node is restarted for any reason. The node can keep running meanwhile.",
 		"MIG463": removeDependency + " If a service should stop and start with the node, run systemctl add-wants NODE_UNIT SERVICE instead.",
 		"MIG464": removeDependency + " After= can stay.",
-		"MIG480": monitoring.Remedy,
+		"MIG480": monitoring.Remedy(migration),
 		"MIG481": "Update your alerts and scrape targets as preflight describes. The metrics move during the plan load.",
 	}
 }

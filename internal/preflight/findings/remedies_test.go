@@ -8,7 +8,7 @@ import (
 
 // `migrator findings CODE` must print a remedy for every code.
 func TestRemedies_MatchFindingsOneToOne(t *testing.T) {
-	left := remedies()
+	left := remedies("")
 	for _, r := range All() {
 		if left[r.Code] == "" {
 			t.Errorf("%s has no remedy: %s", r.Code, r.Title)

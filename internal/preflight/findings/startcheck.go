@@ -1,6 +1,7 @@
 package findings
 
 import (
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -42,7 +43,7 @@ func checkFailingStarts(l *look) {
 			l.about(n).unsure(what+": "+found.NotRun, how)
 		case found.InImage:
 			// This would never become known, and an operator can override only a known fault.
-			return append(found.Problems(), "its Java and JARs are in an image, which migrator cannot check: try the image on a staging cluster, and override this finding with `migrator gate override --gate preflight-availability --reason TEXT`")
+			return append(found.Problems(), "its Java and JARs are in an image, which migrator cannot check: try the image on a staging cluster, and override this finding with "+cmdline.For(l.s.Migration.Name, "migrator gate override --gate preflight-availability --reason TEXT").Code())
 		}
 		if l.javaMustWait() {
 			return found.Faults

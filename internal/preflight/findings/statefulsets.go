@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -104,7 +105,7 @@ var otherOwners = row{Row{Code: "MIG378", Severity: Warn, Title: "A StatefulSet 
 	Why: "If it is upgraded or synchronized during the migration, its pods can restart in ZooKeeper mode.", Reference: "Helm documentation, helm upgrade"}, func(l *look) { l.owners(false) }}
 
 func (l *look) owners(automatic bool) {
-	const until = " until you have applied the values from `migrator migration export --format helm`."
+	until := " until you have applied the values from " + cmdline.For(l.s.Migration.Name, "migrator migration export --format helm").Code() + "."
 	fixes := map[facts.OwnerKind]string{
 		facts.Helm:     "Do not run helm upgrade or helm rollback" + until,
 		facts.ArgoCD:   "Turn off automated sync (argocd app set NAME --sync-policy none), and do not sync" + until,

@@ -68,7 +68,7 @@ func TestTopicIDs_EachStateHasItsRemedy(t *testing.T) {
 
 func TestRemedies_PutTheRepairBeforeAnyRestart(t *testing.T) {
 	restarts := regexp.MustCompile(`(?i)restart (the|that) (broker|node)|rolling restart[,.]? (before|run)|stop the (broker|node)|delete /controller`)
-	for code, text := range remedies() {
+	for code, text := range remedies("") {
 		if restarts.MatchString(text) && !slices.Contains(electing, code) && !slices.Contains([]string{"MIG390"}, code) {
 			t.Errorf("%s is not listed in electing: %s", code, text)
 		}

@@ -58,7 +58,7 @@ func (l *look) generatedFix(n config.Node, message string) string {
 			}
 		}
 	}
-	return Remedy(refusedToCome)
+	return l.remedy(refusedToCome)
 }
 
 // candidateKeys returns the words in Kafka's message that could be config names.

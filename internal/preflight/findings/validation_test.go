@@ -29,7 +29,7 @@ func TestValidation_ReportsKafkaRejections(t *testing.T) {
 		{"Kafka's error is quoted", withResult(wrong, 2, "", result(rule)), refusedNow, Found, `Kafka reports "log.retention.ms must be`},
 		{"error in a current file is not repeated for planned files", withResult(wrong, 2, "", result(rule)), refusedToCome, Clear, ""},
 		{"invalid planned file", withResult(healthy(), 2, cluster.KRaft, result(rule)), refusedToCome, Found, "planned for KRaft mode"},
-		{"a generated config is not the user's fault", withResult(healthy(), 2, cluster.KRaft, result(rule)), refusedToCome, Found, Remedy(refusedToCome)},
+		{"a generated config is not the user's fault", withResult(healthy(), 2, cluster.KRaft, result(rule)), refusedToCome, Found, remedies("payments")[refusedToCome]},
 		{"an inherited config is corrected at its source", withResult(wrong, 2, cluster.KRaft, result(rule)), refusedToCome, Found, "which sets log.retention.ms. Correct it there"},
 		{"file equivalent to another node's", withResult(healthy(), 1, cluster.ZKMigrating, result(rule)), refusedToCome, Found, "for the file of broker 2, which is equivalent"},
 		{"invalid value covered by the config table is skipped", withResult(badValue, 2, "", result("Invalid value many for configuration num.io.threads: Not a number of type INT")), refusedNow, Skipped, ""},

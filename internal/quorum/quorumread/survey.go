@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
@@ -195,7 +196,7 @@ func (r *Reader) Survey(ctx context.Context) (recovery.Survey, error) {
 	s = s.WithoutUnreplayable()
 	if len(o.Leaders()) == 0 {
 		if r.readZooKeeper(ctx).superseded(false) {
-			return s, fmt.Errorf("%s: run `migrator revert --to initial` instead", quorum.SupersededReason)
+			return s, fmt.Errorf("%s: run %s instead", quorum.SupersededReason, cmdline.For(r.cluster.Name, "migrator revert --to initial").Code())
 		}
 		s.Floors = r.readFloors(ctx)
 	}

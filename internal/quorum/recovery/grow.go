@@ -24,7 +24,7 @@ func (b *builder) joiningNodes() []Host {
 		case m.Unread != "":
 			b.Left = append(b.Left, fmt.Sprintf("%s does not join: %s.", m.Name(), m.Unread))
 		case slices.Contains(b.Off, m.Address()):
-			b.Left = append(b.Left, m.Name()+" has the address of a lost controller. Add it afterward with `migrator quorum rejoin`.")
+			b.Left = append(b.Left, m.Name()+" has the address of a lost controller. Add it afterward with "+b.opts.command("rejoin")+".")
 		default:
 			out = append(out, m)
 		}
@@ -115,7 +115,7 @@ func (b *builder) propagateVoters(members []Host, list []cluster.Node) {
 	b.updateBrokers(members, list, dynamic)
 	b.checkOrphanedMetadata(list)
 	if len(list) < 3 {
-		b.Left = append(b.Left, "The quorum has no voter to spare. Add new hosts under `controllers` in migrations.yaml, or repair the lost ones. Then run `migrator quorum rejoin`.")
+		b.Left = append(b.Left, "The quorum has no voter to spare. Add new hosts under `controllers` in migrations.yaml, or repair the lost ones. Then run "+b.opts.command("rejoin")+".")
 	}
 }
 
@@ -128,7 +128,7 @@ func (b *builder) updateBrokers(members []Host, list []cluster.Node, dynamic boo
 		switch {
 		case m.Unread != "" || m.File == nil:
 			line, _ := configgen.WithVoters(nil, list, dynamic) // cannot fail on an empty file
-			b.Left = append(b.Left, fmt.Sprintf("%s was not read (%s). Run `migrator quorum rejoin` when it is reachable, or make sure that it runs with %s", m.Name(), cmp.Or(m.Unread, "it has no "+m.Properties), bytes.TrimSpace(line)))
+			b.Left = append(b.Left, fmt.Sprintf("%s was not read (%s). Run %s when it is reachable, or make sure that it runs with %s", m.Name(), cmp.Or(m.Unread, "it has no "+m.Properties), b.opts.command("rejoin"), bytes.TrimSpace(line)))
 		case controllerListener(m.File) == "": // in plain ZooKeeper mode
 		case !b.convertsToDynamic() && !slices.ContainsFunc(list, func(n cluster.Node) bool { return !configgen.ListsVoters(m.File, n) }):
 		case !m.Running:
@@ -167,7 +167,7 @@ func (b *builder) checkOrphanedMetadata(list []cluster.Node) {
 	if migrating := image.State == cluster.StateMigration || image.State == cluster.StatePreMigration; migrating && len(b.Steps) > 0 {
 		b.Price = append(b.Price, "The cluster is being migrated. Stop `migrator serve` first, or both would restart nodes.")
 		b.Sentences = append(b.Sentences, ServiceStopped)
-		b.Left = append(b.Left, "Once the quorum is healthy, start `migrator serve` with this migrations.yaml. Then continue the migration, or run `migrator revert`.")
+		b.Left = append(b.Left, "Once the quorum is healthy, start `migrator serve` with this migrations.yaml. Then continue or revert the migration.")
 	}
 }
 

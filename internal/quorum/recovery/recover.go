@@ -29,11 +29,11 @@ func IsRecoveredEpoch(epoch int32) bool { return recoveredSince(0, epoch) }
 // Recover plans the recovery of a quorum that has lost its majority. One node, the seed, starts
 // alone with the newest log, and the others join it.
 func Recover(s Survey, opts Options) (Plan, error) {
-	if err := s.guardHistory(); err != nil {
+	if err := s.guardHistory(opts); err != nil {
 		return Plan{}, err
 	}
 	if leaders := s.Observation.Leaders(); len(leaders) > 0 {
-		return Plan{}, RefuseAs(HasLeader, "controller %s is the leader, so there is nothing to recover: run `migrator quorum status` to see what is missing", leaders[0].Name())
+		return Plan{}, RefuseAs(HasLeader, "controller %s is the leader, so there is nothing to recover: run %s to see what is missing", leaders[0].Name(), opts.command("status"))
 	}
 	if witnesses := s.Observation.Witnesses; len(witnesses) > 0 {
 		return Plan{}, Refuse("broker %d still receives new metadata, so the quorum works and only this host cannot reach it: check the network from this host", witnesses[0])
@@ -101,7 +101,7 @@ func (b *builder) classifyNodes() (seed Host, survivors []Host) {
 		}
 	}
 	if len(survivors) >= quorum.Majority(len(b.voters)) {
-		b.refuseAs(MajorityIntact, "the majority is not lost: controllers %s of %d still have their metadata logs. Never force such a quorum. Run `migrator quorum status` for the next step, or list the controllers that can never run again in --lost", humanize.Numbers(idsOf(survivors)), len(b.voters))
+		b.refuseAs(MajorityIntact, "the majority is not lost: controllers %s of %d still have their metadata logs. Never force such a quorum. Run %s for the next step, or list the controllers that can never run again in --lost", humanize.Numbers(idsOf(survivors)), len(b.voters), b.opts.command("status"))
 	}
 	candidates := survivors
 	if len(survivors) == 0 {

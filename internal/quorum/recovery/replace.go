@@ -15,7 +15,7 @@ import (
 // Replace plans the replacement of one failed voter, w.Node, by the controller w.With,
 // which may have the same ID. Other failed controllers are left as they are.
 func Replace(s Survey, w Options) (Plan, error) {
-	if err := s.guardHistory(); err != nil {
+	if err := s.guardHistory(w); err != nil {
 		return Plan{}, err
 	}
 	health := quorum.Judge(s.Observation)

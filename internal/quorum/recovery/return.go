@@ -15,13 +15,13 @@ import (
 // Controllers that were lost, have a new disk or are new join the quorum. Dead voters that the file
 // no longer lists are removed. A plan without steps means that nothing can be done.
 func Return(s Survey, opts Options) (Plan, error) {
-	if err := s.guardHistory(); err != nil {
+	if err := s.guardHistory(opts); err != nil {
 		return Plan{}, err
 	}
 	health := quorum.Judge(s.Observation)
 	leaders := s.Observation.Leaders()
 	if len(leaders) == 0 || !s.Observation.Moves {
-		return Plan{}, Refuse("controllers can join only a working quorum, and this one is %s: run `migrator quorum status` for the next step", health.Verdict)
+		return Plan{}, Refuse("controllers can join only a working quorum, and this one is %s: run %s for the next step", health.Verdict, opts.command("status"))
 	}
 	for _, other := range leaders[1:] {
 		// Only a recovery leaves a second leader that is not a voter and is this many epochs
@@ -44,7 +44,7 @@ func Return(s Survey, opts Options) (Plan, error) {
 	list := b.voterListWith(all, absent)
 	relist := b.changesVoters(list)
 	if len(absent) > 0 && (relist && !b.Dynamic || b.convertsToDynamic()) {
-		b.refuse("all voters of a static quorum must take the change together, and %s does not follow: run `migrator quorum status` to see why, or pass --lost %d", absent[0].Name(), absent[0].ID)
+		b.refuse("all voters of a static quorum must take the change together, and %s does not follow: run %s to see why, or pass --lost %d", absent[0].Name(), opts.command("status"), absent[0].ID)
 	}
 	b.setForksAside(members)
 	for _, v := range b.log.Voters() {
@@ -99,7 +99,7 @@ func (b *builder) classifyControllers(health quorum.Health) (members, joiners []
 		case m.Unread != "":
 			absent, b.Left = append(absent, v), append(b.Left, fmt.Sprintf("%s is unreachable (%s) and stays a voter. If it is permanently lost, add --lost %d.", v.Name(), m.Unread, v.ID))
 		case m.Intact(b.log):
-			text := v.Name() + " is a voter and has its metadata log. Run `migrator quorum status` to see whether it may be started."
+			text := v.Name() + " is a voter and has its metadata log. Run " + b.opts.command("status") + " to see whether it may be started."
 			if a := b.survey.Assess(v.ID); !a.MayStart() {
 				text = "Do not start " + describeAssessment(m, a)
 			}
@@ -109,7 +109,7 @@ func (b *builder) classifyControllers(health quorum.Health) (members, joiners []
 		}
 	}
 	if len(members) < quorum.Majority(len(b.voters)) {
-		b.refuse("fewer than a majority of the voters follow the leader: run `migrator quorum status` to see which are missing")
+		b.refuse("fewer than a majority of the voters follow the leader: run %s to see which are missing", b.opts.command("status"))
 	}
 	return members, joiners, absent
 }

@@ -44,9 +44,9 @@ func (s Survey) findDropped() (code RefusalCode, evidence string) {
 	return "", ""
 }
 
-func (s Survey) guardHistory() error {
+func (s Survey) guardHistory(opts Options) error {
 	if code, dropped := s.findDropped(); dropped != "" {
-		return RefuseAs(code, "%s. Do not start any node. Run `migrator quorum status` for the next step", dropped)
+		return RefuseAs(code, "%s. Do not start any node. Run %s for the next step", dropped, opts.command("status"))
 	}
 	return nil
 }
