@@ -44,11 +44,11 @@ func (n *Node) successor(w workload, set object) object {
 	labels := child(meta, "labels")
 	labels["statefulset.kubernetes.io/pod-name"] = n.Name
 	labels["apps.kubernetes.io/pod-index"] = strings.TrimPrefix(n.Name, w.Metadata.Name+"-")
-	volumes := slices.Clone(w.spec().Volumes)
+	volumes, _ := spec["volumes"].([]any)
 	for _, claim := range w.Spec.VolumeClaimTemplates {
 		name := claim.Metadata.Name
-		volumes = slices.DeleteFunc(volumes, func(v volume) bool { return v["name"] == name })
-		volumes = append(volumes, volume{"name": name, "persistentVolumeClaim": object{"claimName": name + "-" + n.Name}})
+		volumes = slices.DeleteFunc(volumes, func(v any) bool { return v.(object)["name"] == name })
+		volumes = append(volumes, object{"name": name, "persistentVolumeClaim": object{"claimName": name + "-" + n.Name}})
 	}
 	spec["volumes"] = volumes
 	return manifest
