@@ -11,7 +11,6 @@ import (
 	settings "migrator/internal/config"
 	"migrator/internal/remote"
 	"migrator/internal/remote/kube"
-	"migrator/internal/remote/noderead"
 )
 
 const (
@@ -250,8 +249,7 @@ func (g *governedLab) expectFault(want string) {
 // expectSuccessor runs the check that precedes the broker's stop. want is empty if the stop is allowed.
 func (g *governedLab) expectSuccessor(want string) {
 	g.t.Helper()
-	n := settings.Node{Access: settings.Access{Kind: settings.Kubernetes, Pod: g.broker.Pod}, Properties: "/etc/hostname"}
-	_, err := noderead.StartupHazards(g.t.Context(), remote.NewPod(g.broker.Pod, nil), n, nil)
+	err := g.broker.CheckSuccessor(g.t.Context())
 	if (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
 		g.t.Errorf("got %v, want %q", err, want)
 	}

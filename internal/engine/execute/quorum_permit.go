@@ -95,13 +95,14 @@ func (q *Quorum) stop(ctx context.Context, m member, checks stopChecks) error {
 	checkUnits := func(ctx context.Context) error {
 		return requireIndependent(ctx, q.Cluster, m.disk, m.Node, m.Commands.Stop, forStop)
 	}
+	checkPod := func(ctx context.Context) error { return requireAdmissible(ctx, q.Cluster, m.disk, m.Node) }
 	for kind, sent := plan.Stop, false; ; sent = true {
 		limit := q.Cluster.Gates.StepTimeout
 		canKill := kind == plan.Stop && m.Role != cluster.Broker && len(m.Commands.Kill) > 0
 		if canKill {
 			limit = stopGrace
 		}
-		late, err := q.stopOnce(ctx, m, kind, append([]check{checkUnits}, checks(sent)...), limit)
+		late, err := q.stopOnce(ctx, m, kind, append([]check{checkUnits, checkPod}, checks(sent)...), limit)
 		switch {
 		case err != nil && late && ctx.Err() != nil:
 			return fmt.Errorf("%w: %w", errStopInterrupted, err)

@@ -50,16 +50,42 @@ func requireRestartable(ctx context.Context, m config.Migration, node remote.Nod
 	if err := requireIndependent(ctx, m, node, n, stop, forRestart); err != nil {
 		return err
 	}
+	if err := requireAdmissible(ctx, m, node, n); err != nil {
+		return err
+	}
 	return requireLoadable(ctx, m, node, n)
 }
 
-// uninspectedFiles is the finding whose waiver allows a restart without the check of the node's files and pod admission.
+func isWaived(m config.Migration, code string) bool {
+	return slices.ContainsFunc(m.Waivers, func(w config.Waiver) bool { return w.Code == code })
+}
+
+// rejectedPod is the finding whose waiver allows a stop without the dry run of the next pod.
+const rejectedPod = "MIG465"
+
+// requireAdmissible keeps a pod running if its StatefulSet may be unable to create it again.
+func requireAdmissible(ctx context.Context, m config.Migration, node remote.Node, n config.Node) error {
+	pod := remote.KubeOf(node)
+	if pod == nil || isWaived(m, rejectedPod) {
+		return nil
+	}
+	err := pod.CheckSuccessor(ctx)
+	if err == nil {
+		return nil
+	}
+	if running, unknown := isRunning(ctx, n, node); unknown == nil && !running { // the stop takes nothing away
+		return nil
+	}
+	return fmt.Errorf("%w: %s may not start again: %w. Remove that cause, or waive %s in migrations.yaml if it affects only migrator's user", ErrNotBegun, label(n), err, rejectedPod)
+}
+
+// uninspectedFiles is the finding whose waiver allows a restart without the check of the node's files.
 const uninspectedFiles = "MIG360"
 
 // requireLoadable keeps a node running if its next start would fail on a file or directory.
 func requireLoadable(ctx context.Context, m config.Migration, node remote.Node, n config.Node) error {
 	limit := max(m.Gates.MaxFactAge, defaultPermitLifetime) * 2 / 3
-	waived := slices.ContainsFunc(m.Waivers, func(w config.Waiver) bool { return w.Code == uninspectedFiles })
+	waived := isWaived(m, uninspectedFiles)
 	if waived { // a timeout must leave the permit valid, or the waiver would not help
 		limit /= 3
 	}
@@ -75,7 +101,7 @@ func requireLoadable(ctx context.Context, m config.Migration, node remote.Node, 
 	case !running: // the stop takes nothing away
 		return nil
 	case err != nil:
-		return fmt.Errorf("%w: cannot check that %s would start again: %w. Remove that cause, or check the node manually and waive %s in migrations.yaml", ErrNotBegun, label(n), err, uninspectedFiles)
+		return fmt.Errorf("%w: cannot check that %s would start again: %w. Let migrator read its files, or check them manually and waive %s in migrations.yaml", ErrNotBegun, label(n), err, uninspectedFiles)
 	}
 	files := slices.Sorted(maps.Keys(hazards))
 	first := hazards[files[0]]

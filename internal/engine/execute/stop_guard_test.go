@@ -40,6 +40,18 @@ func TestRestart_NeedsFilesThatKafkaLoads(t *testing.T) {
 	}
 }
 
+func TestStop_NeedsADryRunOfTheNextPod(t *testing.T) {
+	t.Setenv("PATH", t.TempDir()) // without kubectl, the dry run fails
+	n := config.Node{Node: cluster.Node{Role: cluster.Controller}, Commands: config.Commands{Running: []string{config.PodRunning}}}
+	pod := remote.NewPod(config.Pod{Namespace: "kafka", Name: "kraft-0"}, nil)
+	for waiver, refused := range map[string]bool{"": true, uninspectedFiles: true, rejectedPod: false} {
+		err := requireAdmissible(t.Context(), config.Migration{Waivers: []config.Waiver{{Code: waiver}}}, pod, n)
+		if errors.Is(err, ErrNotBegun) != refused {
+			t.Errorf("with the waiver %q: %v", waiver, err)
+		}
+	}
+}
+
 // systemdHost runs a controller as own.service, whose dependencies are links.
 type systemdHost struct {
 	*host

@@ -44,8 +44,8 @@ func (l *look) eachBrokerFolder(say bool, look func(config.Node, string, Folder)
 	}
 }
 
-var unseenFolders = row{Row{Code: "MIG360", Severity: Warn, Title: "migrator cannot verify that a node would start again.",
-	Why: "Old metadata logs and partitions without a topic ID would show only when a broker fails to start, and an admission policy only when its pod is gone.", Reference: "KAFKA-16814, KAFKA-16463"}, checkUnseenFolders}
+var unseenFolders = row{Row{Code: "MIG360", Severity: Warn, Title: "Log directories could not be inspected.",
+	Why: "Old metadata logs and partitions without a topic ID would show only when a broker fails to start.", Reference: "KAFKA-16814, KAFKA-16463"}, checkUnseenFolders}
 
 // checkUnseenFolders is a warning of its own, so that what is found in folders can
 // block without blocking where nobody can look.
@@ -53,7 +53,7 @@ func checkUnseenFolders(l *look) {
 	l.eachBrokerFolder(true, func(config.Node, string, Folder) {})
 	for _, n := range l.s.Migration.Nodes {
 		if f := l.s.Machines[n.ID].StartupHazards; !f.Known() && !f.Begun().IsZero() {
-			l.about(n).unsure("whether "+n.Name()+" would start again: "+f.Cause(), Remedy("MIG360"))
+			l.about(n).unsure("the files that "+n.Name()+" needs at startup: "+f.Cause(), Remedy("MIG360"))
 		}
 	}
 }

@@ -157,7 +157,7 @@ func remedies(migration string) map[string]string {
 		"MIG357": "Check whether the topic exists and whether you need the data. Kafka does not remove it.",
 		"MIG358": "Follow the remedy that preflight gives for each directory. Move one away only if it is not assigned to the broker, or if the partition's leader has the correct ID.",
 		"MIG359": "Enable it before the migration, or expect partitions to be offline for several seconds at each restart.",
-		"MIG360": "Allow migrator to run find and stat on the node's log directories and keystores, and make sure that its namespace admits its pod. Until then, it restarts the node only if you waive this finding or use manual access.",
+		"MIG360": "Allow migrator to run find and stat on the node's log directories and keystores. Until then, it restarts the node only if you waive this finding or use manual access.",
 		"MIG361": "Give the node five minutes to stop: set TimeoutStopSec=300 in its unit, or raise its container's stop timeout.",
 		"MIG362": "Move the config from the unit or start script into the properties file, and restart the node.",
 		"MIG363": "Add `deliver` to migrations.yaml, or start Kafka with a static properties file and without these variables.",
@@ -238,6 +238,7 @@ func remedies(migration string) map[string]string {
 		"MIG462": "Follow the remedy that preflight gives for each path, before the node is restarted for any reason. The node can keep running meanwhile.",
 		"MIG463": removeDependency + " If a service should stop and start with the node, run systemctl add-wants NODE_UNIT SERVICE instead.",
 		"MIG464": removeDependency + " After= can stay.",
+		"MIG465": "Make the StatefulSet's pods meet the namespace's policies and quotas. Until then, migrator does not restart them. Waive this finding only if the rule applies to migrator's user and not to the StatefulSet controller.",
 		"MIG480": monitoring.Remedy(migration),
 		"MIG481": "Update your alerts and scrape targets as preflight describes. The metrics move during the plan load.",
 	}

@@ -86,6 +86,17 @@ func checkUnsuitableSets(l *look) {
 	}
 }
 
+var rejectedPods = row{Row{Code: "MIG465", Severity: Warn, Title: "A restarted pod may not be admitted.",
+	Why: "Admission rules apply only to new pods, so the node would stay down after its pod is deleted.", Reference: "Kubernetes documentation, admission control"}, checkRejectedPods}
+
+func checkRejectedPods(l *look) {
+	for _, n := range l.s.Migration.Nodes {
+		if f := l.s.Machines[n.ID].Admission; !f.Known() && !f.Begun().IsZero() {
+			l.about(n).found(n.Name(), f.Cause(), Remedy("MIG465"))
+		}
+	}
+}
+
 // shortGracePeriods concerns evictions only: migrator passes its own grace period when it stops a pod.
 func (l *look) shortGracePeriods() {
 	l.eachSet(func(s Set, seen facts.StatefulSet) {

@@ -90,6 +90,8 @@ type Machine struct {
 	UnitCheck facts.Fact[facts.StartCheck]
 	// Dependencies was not read if the node's unit is missing or masked.
 	Dependencies facts.Fact[Dependencies]
+	// Admission is unknown if the dry run of the node's next pod has failed. It is read only for pods.
+	Admission facts.Fact[bool]
 	// StartupHazards are the paths on which the next start would fail. It was read only if the node has a properties file.
 	StartupHazards facts.Fact[map[string]Hazard]
 	// Sweep is a stop that may end other nodes; nil where none was seen.

@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/preflight/findings"
+	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
 )
 
@@ -20,6 +21,9 @@ func (l looker) readHazards(ctx context.Context, s findings.Survey, out *finding
 		out.StartupHazards = fact(ctx, "the files of "+l.node.Name(), func(ctx context.Context) (map[string]findings.Hazard, error) {
 			return l.startupHazards(ctx, slices.Sorted(maps.Keys(out.Folders)))
 		})
+		if pod := remote.KubeOf(l.machine); pod != nil {
+			out.Admission = fact(ctx, "a dry run of the pod of "+l.node.Name(), func(ctx context.Context) (bool, error) { return true, pod.CheckSuccessor(ctx) })
+		}
 	}
 }
 

@@ -29,7 +29,7 @@ const checksAtOnce = 6
 const moveOut = "Move it out of the log directory before the broker is restarted for any reason. The broker can keep running meanwhile."
 
 // StartupHazards returns the paths that a running node ignores, but on which its next start fails.
-// It returns an error only if it has found none and could not verify everything.
+// It returns an error only if it has found none and could not inspect everything.
 func StartupHazards(ctx context.Context, host remote.Node, n config.Node, logDirs []string) (map[string]Hazard, error) {
 	s := &startupScan{host: host, found: map[string]Hazard{}}
 	partitions := make([][]string, len(logDirs))
@@ -39,13 +39,6 @@ func StartupHazards(ctx context.Context, host remote.Node, n config.Node, logDir
 		defer panics.Contain(ctx)
 		return s.checkStores(ctx, n)
 	})
-	if pod := remote.KubeOf(host); pod != nil {
-		// A rejection is no proof, because a policy may treat migrator and the StatefulSet controller differently.
-		checks.Go(func() error {
-			defer panics.Contain(ctx)
-			return pod.CheckSuccessor(ctx)
-		})
-	}
 	for i, dir := range logDirs {
 		checks.Go(func() (err error) {
 			defer panics.Contain(ctx)
