@@ -134,10 +134,10 @@ func buildPackage(t *testing.T, kind string) string {
 	return buildPackageIn(t, "../..", kind)
 }
 
-func buildPackageIn(t *testing.T, source, kind string) string {
+func buildPackageIn(t *testing.T, source, kind string, variables ...string) string {
 	t.Helper()
 	out := t.TempDir()
-	testcmd.Run(t, "make", "-C", source, "package", "ALLOW_VULNERABLE_GO=1", "OUT="+out, "ARCHS="+runtime.GOARCH)
+	testcmd.Run(t, "make", append([]string{"-C", source, "package", "ALLOW_VULNERABLE_GO=1", "OUT=" + out, "ARCHS=" + runtime.GOARCH}, variables...)...)
 	found, err := filepath.Glob(out + "/package/*." + kind)
 	if err != nil || len(found) != 1 {
 		t.Fatalf("%v, %v, want one %s", found, err, kind)

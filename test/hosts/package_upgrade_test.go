@@ -18,7 +18,8 @@ type packagedService struct{ *hostCluster }
 func startRelease(t *testing.T, commit, soak string) packagedService {
 	t.Helper()
 	requireHosts(t)
-	oldDeb, newDeb := buildPackageIn(t, testcmd.Export(t, commit), "deb"), buildPackage(t, "deb")
+	// An export has no Git history to count the revision from.
+	oldDeb, newDeb := buildPackageIn(t, testcmd.Export(t, commit), "deb", "PACKAGE_REVISION=1"), buildPackage(t, "deb")
 	m := startHosts(t, buildMigrator(t))
 	m.cli = func(args ...string) (string, error) {
 		return m.try(append([]string{"exec", "ops", "/usr/bin/migrator"}, args...)...)
