@@ -20,6 +20,9 @@ func mirrorFlag(cmd *cobra.Command, dir *string) {
 
 // checkDirectories rejects a mirror as the data directory, and either one inside the other.
 func checkDirectories(data, mirrorDir string) error {
+	if err := checkRootInServiceDirectory(data); err != nil {
+		return err
+	}
 	if mirror.Is(data) {
 		return usagef("--data %s is a mirror: specify it with --mirror, and an empty directory with --data", data)
 	}

@@ -32,6 +32,9 @@ func readBounded(path string) ([]byte, error) {
 	if exceeded, ok := errors.AsType[limit.ExceededError](err); ok {
 		return nil, &Problems{Path: path, List: []Problem{{Line: 1, Column: 1, Message: exceeded.Error()}}}
 	}
+	if errors.Is(err, os.ErrPermission) {
+		return nil, fmt.Errorf("read configuration: %w: make it readable for the user that runs migrator (UID %d)", err, os.Geteuid())
+	}
 	if err != nil {
 		return nil, fmt.Errorf("read configuration: %w", err)
 	}

@@ -91,6 +91,7 @@ func TestDeb_Lifecycle(t *testing.T) {
 	})
 	m.on("ops", "test $(systemctl show --value -p ExecMainStatus migrator) = 78")
 	m.put("ops", "/etc/migrator/migrations.yaml", offlineClusterYAML)
+	m.checkOwnershipErrors()
 	m.on("ops", "systemctl enable --now migrator")
 	m.waitForDashboard()
 	before := m.on("ops", "systemctl show -p MainPID migrator")
@@ -111,6 +112,23 @@ func TestDeb_Lifecycle(t *testing.T) {
 
 	const checkDataKept = "grep -q payments /etc/migrator/migrations.yaml; test -s /var/lib/migrator/journal.db"
 	m.on("ops", checkDataKept, "dpkg -r migrator", "if systemctl is-active -q migrator; then exit 1; fi", checkDataKept, "dpkg -P migrator", "test ! -e /var/lib/migrator")
+}
+
+// checkOwnershipErrors makes the mistakes that sudo invites, and follows the advice of each error.
+func (m *hostCluster) checkOwnershipErrors() {
+	m.t.Helper()
+	const serve = "timeout 60 migrator serve --config /etc/migrator/migrations.yaml --data /var/lib/migrator"
+	const returnFiles = "sudo chown -R --reference=/var/lib/migrator -- /var/lib/migrator"
+	for _, c := range []struct{ mistake, advice, repair string }{
+		{serve, "sudo -u migrator", "test ! -e /var/lib/migrator/journal.db"},
+		{"chmod 600 /etc/migrator/migrations.yaml; sudo -u migrator " + serve, "make it readable", "chmod 644 /etc/migrator/migrations.yaml"},
+		{"mkdir /var/lib/migrator/blobs; sudo -u migrator " + serve, returnFiles, returnFiles},
+	} {
+		if output := m.on("ops", c.mistake+" 2>&1 || true"); !strings.Contains(output, c.advice) {
+			m.t.Fatalf("%s: want an error with %q:\n%s", c.mistake, c.advice, output)
+		}
+		m.on("ops", c.repair)
+	}
 }
 
 // The unit's user and sandbox must permit a complete migration of local nodes.

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"migrator/internal/base/atomicfile"
+	"migrator/internal/base/cmdline"
 
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
@@ -70,11 +71,18 @@ func Open(dir string, known func(kind string) bool) (*Store, error) {
 // read does not keep the others from running. Reading and appending fail for that one.
 func OpenShared(dir string, known func(kind string) bool) (*Store, error) {
 	s, err := open(dir, known)
+	if errors.Is(err, fs.ErrPermission) {
+		err = fmt.Errorf("%w: run migrator as the directory's owner. If root has left files in it, return them with %s", err,
+			cmdline.New("sudo chown -R --reference=%v -- %v", dir, dir).Code())
+	}
 	if err != nil {
 		return nil, fmt.Errorf("open journal in %s: %w", dir, err)
 	}
 	return s, nil
 }
+
+// Path returns the journal file of a data directory.
+func Path(dir string) string { return filepath.Join(dir, fileName) }
 
 func open(dir string, known func(kind string) bool) (*Store, error) {
 	if err := ownDir(dir); err != nil {
@@ -84,7 +92,7 @@ func open(dir string, known func(kind string) bool) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	path := filepath.Join(dir, fileName)
+	path := Path(dir)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		if err := create(path); err != nil {
 			return nil, err
@@ -264,7 +272,7 @@ func ownDir(dir string) error {
 	if err != nil {
 		return err
 	}
-	_, err = os.Stat(filepath.Join(dir, fileName))
+	_, err = os.Stat(Path(dir))
 	if len(entries) > 0 && err != nil {
 		return nil
 	}

@@ -318,7 +318,7 @@ const unit = "/usr/lib/systemd/system/migrator.service"
 // an installed one would begin with an empty data folder.
 func starts() string {
 	if _, err := os.Stat(unit); err == nil {
-		return "sudo systemctl start migrator, or manually: migrator serve --data DIR"
+		return "sudo systemctl start migrator; if it does not stay up, read sudo journalctl -u migrator"
 	}
 	return "migrator serve --data DIR"
 }
