@@ -200,7 +200,7 @@ func promptLine(cmd *cobra.Command, question string, accepts func(line string) b
 		return fmt.Errorf("read the response: %w", err)
 	}
 	if !accepts(strings.TrimSpace(line)) {
-		return &answered{code: exitWaiting, text: "nothing was started"}
+		return &answered{code: exitWaiting, text: "the response is not the requested text; nothing was started"}
 	}
 	return nil
 }

@@ -79,7 +79,7 @@ func oneLine(s status.Status, now time.Time) string {
 		line += " " + status.Advice(s.Story.ToDo)
 	}
 	if s.ETASeconds != nil && s.RunStatus == status.Executing {
-		line += " (about " + seconds(*s.ETASeconds) + " left)"
+		line += " (about " + status.Lasting(*s.ETASeconds) + " left)"
 	}
 	return sanitize.Lines(line)
 }

@@ -266,8 +266,10 @@ func writeUnit(stdout io.Writer, dir string, c draft.Cluster) error {
 			Purpose: "the controllers' StatefulSet. Review it, then apply it with kubectl apply -f. Its pods stay stopped until the migration starts"}}
 	}
 	var report strings.Builder
+	var names []string
 	for _, f := range setup.Files {
 		file := filepath.Join(dir, f.Name)
+		names = append(names, f.Name)
 		switch err := writeNew(file, []byte(f.Text)); {
 		case errors.Is(err, fs.ErrExist):
 			fmt.Fprintf(&report, "%s exists and is not overwritten: check that it matches\n", file)
@@ -278,7 +280,7 @@ func writeUnit(stdout io.Writer, dir string, c draft.Cluster) error {
 		}
 	}
 	if len(setup.Files) > 0 && len(setup.Commands) > 0 {
-		fmt.Fprintf(&report, "Copy these files to each controller host, which also needs Kafka and its user, and run there as root:\n  %s\n", strings.Join(setup.Commands, "\n  "))
+		fmt.Fprintf(&report, "Copy %s to each controller host, which also needs Kafka and its user, and run there as root:\n  %s\n", strings.Join(names, ", "), strings.Join(setup.Commands, "\n  "))
 	}
 	for _, warning := range setup.Warnings {
 		fmt.Fprintln(&report, "WARNING: "+warning)

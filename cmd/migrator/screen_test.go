@@ -73,7 +73,7 @@ func TestAnotherConfig_IsReportedOnlyIfItDiffers(t *testing.T) {
 	if err := os.WriteFile("migrations.yaml", []byte("a"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for content, want := range map[string]bool{"a": false, "b": true} {
+	for content, want := range map[string]bool{"a": false, "b": true, string(configTemplate): false} {
 		if err := os.WriteFile(service, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -11,7 +11,7 @@ import (
 )
 
 // configTemplate is the placeholder migrations.yaml that the packages install. It contains only
-// instructions to run init.
+// instructions to run init. If it changes, dpkg prompts every user who upgrades.
 //
 //go:embed unfilled.yaml
 var configTemplate []byte

@@ -23,7 +23,7 @@ func readConfigFile(file string, data []byte) configFile {
 		p.c = &checker{}
 		p.c.addAt(place{1, 1}, "", "%v", err)
 	} else {
-		p.c = decode(data, &p.raw, "the file is empty: it needs a `migrations` list")
+		p.c = decode(data, &p.raw, "the file is empty: it needs a `migrations` list, which `migrator init` generates")
 	}
 	p.c.file = file
 	return p

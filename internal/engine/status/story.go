@@ -246,7 +246,7 @@ func describeActivity(in Input, s Status) Story {
 }
 
 func describeFinished(in Input) Story {
-	out := Story{State: StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper when no other system uses it, and keep the evidence report.", Act: act("evidence", "Report", cmdline.For(in.Name, "migrator migration evidence"))}
+	out := Story{State: StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "If ZooKeeper still runs, stop it when no other system uses it. Keep the evidence report.", Act: act("evidence", "Report", cmdline.For(in.Name, "migrator migration evidence"))}
 	if isZooKeeperRetired(in) {
 		out.Headline, out.Why, out.ToDo = "The cluster runs on KRaft, and ZooKeeper is stopped.", cmdline.For(in.Name, "migrator plan --journey").Code()+" lists the changes that remain outside Kafka", "Keep the evidence report."
 	}

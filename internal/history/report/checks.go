@@ -218,7 +218,7 @@ func guaranteesCheck(p facts.Probes) check {
 	case p.Transactions > 0:
 		return check{good, "Transactions kept their guarantees", "offsets " + notRun}
 	default:
-		return check{neutral, text, notRun}
+		return check{neutral, text, notRun + ": it needs a cluster that uses them, and their ACLs"}
 	}
 }
 

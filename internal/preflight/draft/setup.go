@@ -65,7 +65,7 @@ func (s *Setup) addUnit(l launch, id int32) {
 		s.install(withID(n.environmentFile()), "600", environmentText(l.private), "variables of the broker that may contain secrets. Delete this copy after you install it")
 	}
 	s.run("install", "-d", "-o", user, withID(n.metadataDir()), withID(dirOf(n.Logs))) // systemd before 235 ignores LogsDirectory
-	s.install(withID("/etc/systemd/system/"+n.Unit.Name+".service"), "644", withID(l.unit()), "a systemd unit for a controller. Review its lines marked CHECK")
+	s.install(withID("/etc/systemd/system/"+n.Unit.Name+".service"), "644", withID(l.unit()), "a systemd unit for a controller. Review its heap size, and any lines marked CHECK")
 }
 
 func (s *Setup) install(target, mode, text, purpose string) {

@@ -50,11 +50,14 @@ func TestWhatLiesInLogFolders(t *testing.T) {
 func TestHowProcessesAreStarted(t *testing.T) {
 	process := func(p Process) Survey { return machine(1, Machine{Process: known(p)}) }
 	limit := func(ms int64) Survey { return machine(1, Machine{StopLimit: known(&ms)}) }
+	missing := run(healthy(), 1, "systemctl start kafka", unit(func(u *Unit) { u.Load = "not-found" }))
+	missing.Machines[1] = Machine{Managed: missing.Machines[1].Managed, StopLimit: known(new(int64(90000)))}
 	judgeAll(t, []seen{
 		{"a setting on the command line (FR-058)", process(Process{Overrides: []string{"broker.id"}}), "MIG362", Found, "--override broker.id"},
 		{"an image's variables (FR-059)", process(Process{Environment: []string{"KAFKA_CFG_NODE_ID", "KAFKA_HEAP_OPTS"}}), "MIG363", Found, "KAFKA_CFG_NODE_ID"},
 		{"ordinary variables", process(Process{Environment: []string{"KAFKA_HEAP_OPTS", "KAFKA_OPTS", "KAFKA_LOG4J_OPTS"}}), "MIG363", Clear, ""},
 		{"90 seconds", limit(90000), "MIG361", Found, "90 s"},
+		{"systemd's default for a missing unit", missing, "MIG361", Unknown, "of broker 2,"},
 		{"five minutes", limit(300000), "MIG361", Unknown, "broker 2"},
 		{"not systemd", healthy(), "MIG361", Unknown, "not polled yet"},
 	})

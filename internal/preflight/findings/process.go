@@ -88,7 +88,9 @@ func checkShortStops(l *look) {
 	for _, n := range l.s.Migration.Nodes {
 		f := l.s.Machines[n.ID].StopLimit
 		limit, ok := f.Get()
-		switch {
+		switch _, missing := l.missingStartTarget(n); {
+		case missing != "": // systemd reports its defaults for a unit that does not exist
+			l.behind(codeUnusableCommand)
 		case !ok && (l.unreachable(n) || n.Access.IsPod()):
 		case !ok:
 			unseen[f.Cause()] = append(unseen[f.Cause()], n)
