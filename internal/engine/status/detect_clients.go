@@ -119,10 +119,7 @@ func describePartitions(in *Input, subjects []subject, fault partitionFault) Pro
 			}
 		}
 	}
-	count := fmt.Sprintf("%d partitions are", len(subjects))
-	if len(subjects) == 1 {
-		count = "1 partition is"
-	}
+	count := countAffected(subjects, in.Config.Canary.Topic)
 	var names []string
 	for _, s := range subjects[:min(len(subjects), namedAtOnce)] {
 		names = append(names, fmt.Sprintf("%s-%d", sanitize.Line(s.name), s.id))
@@ -144,6 +141,15 @@ func describePartitions(in *Input, subjects []subject, fault partitionFault) Pro
 		c = c.running(fault.action, logsAct(in, ids[0]))
 	}
 	return c.restoringWrites(in)
+}
+
+// countAffected counts the canary's partitions separately, because they affect no application.
+func countAffected(subjects []subject, canaryTopic string) string {
+	others := len(slices.DeleteFunc(slices.Clone(subjects), func(s subject) bool { return s.name == canaryTopic }))
+	if others == 0 || others == len(subjects) {
+		return humanize.Count(len(subjects), "partition is", "partitions are")
+	}
+	return fmt.Sprintf("%s and %d of the canary are", humanize.Count(others, "partition", "partitions"), len(subjects)-others)
 }
 
 const awaitReplicas = "Look for replica fetcher, disk or network errors now: %s. Do not restart any broker until the replicas have caught up and writes resume."
