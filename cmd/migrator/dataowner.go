@@ -4,9 +4,9 @@ import (
 	"os"
 	"os/user"
 	"strconv"
-	"syscall"
 
 	"migrator/internal/datadir/journal"
+	"migrator/internal/server/client"
 )
 
 // serviceUser is the account that the packages create.
@@ -15,31 +15,25 @@ const serviceUser = "migrator"
 // checkRootInServiceDirectory keeps root out of the packaged service's data directory. The service
 // could not open the files that root leaves there, even if it had a stopped broker to start.
 func checkRootInServiceDirectory(data string) error {
-	account, err := user.Lookup(serviceUser)
-	if err != nil || os.Geteuid() != 0 {
+	if os.Geteuid() != 0 || !client.UnitInstalled() {
 		return nil
 	}
-	return checkDataOwner(data, account.Uid, "0")
+	account, err := user.Lookup(serviceUser)
+	if err != nil {
+		return nil
+	}
+	uid, err := strconv.Atoi(account.Uid)
+	if err != nil {
+		return err
+	}
+	return checkDataOwner(data, uid, 0)
 }
 
-// checkDataOwner accepts a journal that the caller already owns, as earlier releases did.
-func checkDataOwner(data, serviceUID, callerUID string) error {
-	isAnothers := serviceUID != callerUID && ownerOf(data) == serviceUID
-	if !isAnothers || ownerOf(journal.Path(data)) == callerUID {
+// checkDataOwner accepts a journal that the caller already owns, so that an existing setup keeps working.
+func checkDataOwner(data string, serviceUID, callerUID int) error {
+	isAnothers := serviceUID != callerUID && journal.OwnedBy(data, serviceUID)
+	if !isAnothers || journal.OwnedBy(journal.Path(data), callerUID) {
 		return nil
 	}
 	return usagef("--data %s belongs to the user %s, whose service could not open the files that root would create: run this command with sudo -u %[2]s, or specify another directory", data, serviceUser)
-}
-
-// ownerOf returns the user ID of a file's owner, or "" if there is no such file.
-func ownerOf(path string) string {
-	info, err := os.Stat(path)
-	if err != nil {
-		return ""
-	}
-	stat, ok := info.Sys().(*syscall.Stat_t)
-	if !ok {
-		return ""
-	}
-	return strconv.Itoa(int(stat.Uid))
 }

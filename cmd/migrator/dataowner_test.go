@@ -2,13 +2,12 @@ package main
 
 import (
 	"os"
-	"strconv"
 	"strings"
 	"testing"
 )
 
 func TestDataOwner_OnlyTheServicesDirectoryIsRefused(t *testing.T) {
-	data, owner, other := t.TempDir(), strconv.Itoa(os.Geteuid()), strconv.Itoa(os.Geteuid()+1)
+	data, owner, other := t.TempDir(), os.Geteuid(), os.Geteuid()+1
 	if err := checkDataOwner(data, owner, other); err == nil || !strings.Contains(err.Error(), "sudo -u migrator") {
 		t.Errorf("another user in the service's directory: %v", err)
 	}

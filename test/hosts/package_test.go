@@ -118,7 +118,7 @@ func TestDeb_Lifecycle(t *testing.T) {
 func (m *hostCluster) checkOwnershipErrors() {
 	m.t.Helper()
 	const serve = "timeout 60 migrator serve --config /etc/migrator/migrations.yaml --data /var/lib/migrator"
-	const returnFiles = "sudo chown -R --reference=/var/lib/migrator /var/lib/migrator"
+	const returnFiles = "sudo chown -R --from=root --reference=/var/lib/migrator /var/lib/migrator"
 	for _, c := range []struct{ mistake, advice, repair string }{
 		{serve, "sudo -u migrator", "test ! -e /var/lib/migrator/journal.db"},
 		{"chmod 600 /etc/migrator/migrations.yaml; sudo -u migrator " + serve, "make it readable", "chmod 644 /etc/migrator/migrations.yaml"},

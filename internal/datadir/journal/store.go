@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"migrator/internal/base/atomicfile"
-	"migrator/internal/base/cmdline"
 
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
@@ -72,8 +71,7 @@ func Open(dir string, known func(kind string) bool) (*Store, error) {
 func OpenShared(dir string, known func(kind string) bool) (*Store, error) {
 	s, err := open(dir, known)
 	if errors.Is(err, fs.ErrPermission) {
-		err = fmt.Errorf("%w: run migrator as the directory's owner. If root has left files in it, return them with %s", err,
-			cmdline.New("sudo chown -R --reference=%v -- %v", dir, dir).Code())
+		err = fmt.Errorf("%w: %s", err, permissionRemedy(dir, os.Geteuid()))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open journal in %s: %w", dir, err)

@@ -314,10 +314,16 @@ func (c *Client) refusal(answer *http.Response) error {
 // unit is where the package puts the service's systemd unit.
 const unit = "/usr/lib/systemd/system/migrator.service"
 
+// UnitInstalled reports whether a package has installed the service on this host.
+func UnitInstalled() bool {
+	_, err := os.Stat(unit)
+	return err == nil
+}
+
 // starts is the command that starts a service on this machine. One started by hand beside
 // an installed one would begin with an empty data folder.
 func starts() string {
-	if _, err := os.Stat(unit); err == nil {
+	if UnitInstalled() {
 		return "sudo systemctl start migrator; if it does not stay up, read sudo journalctl -u migrator"
 	}
 	return "migrator serve --data DIR"
