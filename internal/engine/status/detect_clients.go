@@ -119,13 +119,17 @@ func describePartitions(in *Input, subjects []subject, fault partitionFault) Pro
 			}
 		}
 	}
-	count := countAffected(subjects, in.Config.Canary.Topic)
+	counted := withoutCanary(subjects, in.Config.Canary.Topic)
+	count := humanize.Count(len(counted), "partition is", "partitions are")
 	var names []string
-	for _, s := range subjects[:min(len(subjects), namedAtOnce)] {
+	for _, s := range counted[:min(len(counted), namedAtOnce)] {
 		names = append(names, fmt.Sprintf("%s-%d", sanitize.Line(s.name), s.id))
 	}
-	c := Problem{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + fault.state + ".", Cause: fault.effect + " " + humanize.Sample(names, len(subjects)),
+	c := Problem{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + fault.state + ".", Cause: fault.effect + " " + humanize.Sample(names, len(counted)),
 		Action: "Check the replicas with `kafka-topics.sh --describe`. Do not restart brokers."}
+	if omitted := len(subjects) - len(counted); omitted > 0 {
+		c.Cause += ", or " + humanize.Count(omitted, "partition", "partitions") + " of the canary"
+	}
 	planned := map[string]bool{}
 	for _, name := range plannedDowntime(in) {
 		planned[name] = true
@@ -143,13 +147,13 @@ func describePartitions(in *Input, subjects []subject, fault partitionFault) Pro
 	return c.restoringWrites(in)
 }
 
-// countAffected counts the canary's partitions separately, because they affect no application.
-func countAffected(subjects []subject, canaryTopic string) string {
-	others := len(slices.DeleteFunc(slices.Clone(subjects), func(s subject) bool { return s.name == canaryTopic }))
-	if others == 0 || others == len(subjects) {
-		return humanize.Count(len(subjects), "partition is", "partitions are")
+// withoutCanary omits the canary's partitions, which affect no application, unless they are the only ones.
+func withoutCanary(subjects []subject, topic string) []subject {
+	others := slices.DeleteFunc(slices.Clone(subjects), func(s subject) bool { return s.name == topic })
+	if len(others) == 0 {
+		return subjects
 	}
-	return fmt.Sprintf("%s and %d of the canary are", humanize.Count(others, "partition", "partitions"), len(subjects)-others)
+	return others
 }
 
 const awaitReplicas = "Look for replica fetcher, disk or network errors now: %s. Do not restart any broker until the replicas have caught up and writes resume."

@@ -1,15 +1,18 @@
 package status
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
-func TestCountAffected_SeparatesTheCanary(t *testing.T) {
-	for want, subjects := range map[string][]subject{
-		"1 partition is":                      {{"orders", 0}},
-		"2 partitions are":                    {{"canary", 0}, {"canary", 1}},
-		"1 partition and 2 of the canary are": {{"canary", 0}, {"orders", 0}, {"canary", 1}},
+func TestWithoutCanary_KeepsItIfNothingElseIsAffected(t *testing.T) {
+	canary, orders := subject{"canary", 0}, subject{"orders", 0}
+	for _, c := range []struct{ affected, want []subject }{
+		{[]subject{canary, orders}, []subject{orders}},
+		{[]subject{canary}, []subject{canary}},
 	} {
-		if got := countAffected(subjects, "canary"); got != want {
-			t.Errorf("got %q, want %q", got, want)
+		if got := withoutCanary(c.affected, "canary"); !slices.Equal(got, c.want) {
+			t.Errorf("%v: got %v, want %v", c.affected, got, c.want)
 		}
 	}
 }
