@@ -32,7 +32,7 @@ func checkRootInServiceDirectory(data string) error {
 // checkDataOwner accepts a journal that the caller already owns, so that an existing setup keeps working.
 func checkDataOwner(data string, serviceUID, callerUID int) error {
 	isAnothers := serviceUID != callerUID && journal.OwnedBy(data, serviceUID)
-	if !isAnothers || journal.OwnedBy(journal.Path(data), callerUID) {
+	if !isAnothers || journal.OwnedBy(journal.File(data), callerUID) {
 		return nil
 	}
 	return usagef("--data %s belongs to the user %s, whose service could not open the files that root would create: run this command with sudo -u %[2]s, or specify another directory", data, serviceUser)

@@ -79,9 +79,6 @@ func OpenShared(dir string, known func(kind string) bool) (*Store, error) {
 	return s, nil
 }
 
-// Path returns the journal file of a data directory.
-func Path(dir string) string { return filepath.Join(dir, fileName) }
-
 func open(dir string, known func(kind string) bool) (*Store, error) {
 	if err := ownDir(dir); err != nil {
 		return nil, err
@@ -90,7 +87,7 @@ func open(dir string, known func(kind string) bool) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	path := Path(dir)
+	path := File(dir)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		if err := create(path); err != nil {
 			return nil, err
@@ -270,7 +267,7 @@ func ownDir(dir string) error {
 	if err != nil {
 		return err
 	}
-	_, err = os.Stat(Path(dir))
+	_, err = os.Stat(File(dir))
 	if len(entries) > 0 && err != nil {
 		return nil
 	}

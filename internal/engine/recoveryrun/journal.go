@@ -91,7 +91,7 @@ func Open(dir, actor string) (*Journal, error) {
 
 // Peek returns the last run in dir, or nil. It does not create a journal.
 func Peek(dir string) (*Run, error) {
-	if _, err := os.Stat(journal.Path(dir)); errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(journal.File(dir)); errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	j, err := Open(dir, "")
