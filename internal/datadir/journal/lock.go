@@ -1,13 +1,10 @@
 package journal
 
-import (
-	"errors"
-	"path/filepath"
-)
+import "errors"
 
 // InUse reports whether another process has the store in dir open. It creates nothing.
 func InUse(dir string) bool {
-	db, err := openDB(filepath.Join(dir, fileName), true)
+	db, err := openDB(File(dir), true)
 	if err == nil {
 		_ = db.Close() // read only
 	}

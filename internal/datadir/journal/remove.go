@@ -12,7 +12,7 @@ import (
 // Remove deletes the journal in a data folder and the contents beside it. It
 // deletes nothing when a migration other than the named one is in there.
 func Remove(dir, migration string, known func(kind string) bool) error {
-	path := filepath.Join(dir, fileName)
+	path := File(dir)
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
