@@ -1,18 +1,26 @@
 package status
 
 import (
-	"slices"
+	"strings"
 	"testing"
+
+	"migrator/internal/kafka/cluster"
 )
 
-func TestWithoutCanary_KeepsItIfNothingElseIsAffected(t *testing.T) {
-	canary, orders := subject{"canary", 0}, subject{"orders", 0}
-	for _, c := range []struct{ affected, want []subject }{
-		{[]subject{canary, orders}, []subject{orders}},
-		{[]subject{canary}, []subject{canary}},
+func TestOfflinePartitions_CountTheCanarySeparately(t *testing.T) {
+	in := threeBrokerInput(cluster.DualWrite)
+	in.Config.Canary.Topic = "canary"
+	for _, c := range []struct {
+		affected        []subject
+		headline, cause string
+	}{
+		{[]subject{{"orders", 0}}, "1 partition is offline", "write orders-0"},
+		{[]subject{{"canary", 0}}, "1 partition is offline", "write canary-0"},
+		{[]subject{{"canary", 0}, {"canary", 1}, {"orders", 0}}, "1 partition is offline", "write orders-0, or 2 partitions of the canary"},
 	} {
-		if got := withoutCanary(c.affected, "canary"); !slices.Equal(got, c.want) {
-			t.Errorf("%v: got %v, want %v", c.affected, got, c.want)
+		got := describeOfflinePartitions(&in, c.affected)
+		if !strings.HasPrefix(got.Headline, c.headline) || !strings.HasSuffix(got.Cause, c.cause) {
+			t.Errorf("%v: got %q and %q, want %q and %q", c.affected, got.Headline, got.Cause, c.headline, c.cause)
 		}
 	}
 }
