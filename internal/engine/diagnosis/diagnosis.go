@@ -112,7 +112,8 @@ func (c Checker) ApplyJournal(result *Result) {
 	case errors.Is(err, journal.ErrLocked):
 		result.Unfinished, result.ToDo = true, []string{"A `migrator quorum recover`, `rejoin` or `replace` is running. Wait for it to finish, and do not start any node unless it asks for that."}
 	case err != nil:
-		result.ToDo = append(result.ToDo, "Could not check for an unfinished recovery: "+err.Error())
+		warning := "Before you start any node, make sure that no recovery is unfinished. The recovery journal could not be read: " + err.Error()
+		result.ToDo = append([]string{warning}, result.ToDo...)
 	case run.Open():
 		result.Unfinished, result.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stopped at %s. Do not start any node unless the step asks for it. To resume, run %s.", run.By, run.Line(len(run.Details)), c.Selector.Command(recovery.Command(run.Plan.Verb)).Code())}
 		if run.Failure != "" {
