@@ -103,6 +103,7 @@ func startStaging(t *testing.T) staging {
 	s := staging{sim: simcluster.New(simcluster.Options{Name: "staging", Seed: 1, Speed: 20, Soak: time.Second}),
 		home: t.TempDir(), workspace: t.TempDir(), hold: filepath.Join(t.TempDir(), "hold")}
 	must(t, os.WriteFile(s.hold, nil, 0o600))
+	s.sim.LoadSlowly(1, 2*time.Minute) // still starting when the canceled job ends
 	front, err := simwire.Serve(s.sim)
 	must(t, err)
 	t.Cleanup(front.Close)
@@ -131,10 +132,16 @@ func (s staging) checkOut(t *testing.T) {
 	must(t, os.WriteFile(filepath.Join(s.workspace, "staging.yaml"), s.config, 0o600))
 }
 
-func (s staging) stoppedBrokers() []int32 {
+// stoppedBrokers lists the brokers without a process. A canceled rehearsal starts a broker, but does
+// not wait until it serves.
+func (s staging) stoppedBrokers() (stopped []int32) {
 	brokers, _ := s.sim.NodeIDs()
-	modes := s.sim.End().Modes
-	return slices.DeleteFunc(slices.Clone(brokers), func(id int32) bool { return modes[id] != "" })
+	for _, n := range s.sim.News(map[int32]int{}) {
+		if !n.Runs && slices.Contains(brokers, n.Node) {
+			stopped = append(stopped, n.Node)
+		}
+	}
+	return stopped
 }
 
 // check verifies the cluster and the artifacts after a job.
