@@ -55,6 +55,12 @@ func TestExampleJobs_SurviveACancellation(t *testing.T) {
 			s.checkOut(t)
 			r.run(t, s, slices.Concat(e.steps, e.always))
 			s.check(t, "green")
+			brokers, _ := s.sim.NodeIDs()
+			for _, id := range brokers {
+				if !s.sim.Serves(id) {
+					t.Errorf("broker %d does not serve after a completed rehearsal", id)
+				}
+			}
 		})
 	}
 }
