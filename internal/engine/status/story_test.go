@@ -55,6 +55,15 @@ func rollPlan(p cluster.Phase, ids ...int32) plan.Plan {
 	return out
 }
 
+// withFourthRestart simulates a plan that has restarted three nodes, and is now restarting broker 1.
+func withFourthRestart(earlier, spent time.Duration) func(*Input) {
+	return func(in *Input) {
+		startRun(in, rollPlan(cluster.Hybrid, 4, 3, 2, 1), "roll-1", "roll-4", "roll-3", "roll-2")
+		in.State.Took = map[plan.StepKind][]time.Duration{plan.Roll: {earlier, earlier, earlier}}
+		in.State.Run.OpenedAt = in.Now.Add(-spent)
+	}
+}
+
 // withStartingControllers simulates controllers that were started the given time ago and have not
 // written /migration yet.
 func withStartingControllers(ago time.Duration) func(*Input) {
@@ -126,6 +135,9 @@ func TestStory_HeadlineAndReason(t *testing.T) {
 			startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.State.Run.OpenedAt = moment.Add(-10 * time.Second)
 		}, StoryWaiting, "Broker 2 is taking longer than usual to restart: 70 s instead of 10 s.", ""},
+		{"restart as slow as the plan's earlier ones", cluster.Hybrid, withFourthRestart(55*time.Second, 70*time.Second), StoryWorking, "Restarting broker 1 (4 of 4).", ""},
+		{"restart much slower than the plan's earlier ones", cluster.Hybrid, withFourthRestart(40*time.Second, 85*time.Second), StoryWaiting, "Broker 1 is taking longer than usual to restart: 85 s instead of 40 s.", ""},
+		{"fast restarts do not lower the estimate", cluster.Hybrid, withFourthRestart(2*time.Second, 70*time.Second), StoryWaiting, "Broker 1 is taking longer than usual to restart: 70 s instead of 10 s.", ""},
 		{"replicas catch up after a restart", cluster.Hybrid, func(in *Input) {
 			startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.Decision.Verb = phases.Wait

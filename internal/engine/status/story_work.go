@@ -208,7 +208,13 @@ func checkSlowStep(in Input, step plan.Step) (spent, usual time.Duration, slow b
 	if step.Expected == nil {
 		return 0, 0, false
 	}
-	spent, usual = in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.ResumedAt)), time.Duration(*step.Expected*float64(time.Second))
+	expected := *step.Expected
+	// The estimate can come from restarts into another mode, which read less from ZooKeeper. A faster
+	// pace does not count, because it may be that of the controllers.
+	if pace := medianRestartSeconds(in.State); step.Kind == plan.Roll && pace != nil {
+		expected = max(expected, *pace)
+	}
+	spent, usual = in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.ResumedAt)), time.Duration(expected*float64(time.Second))
 	return spent, usual, usual > 0 && spent > max(2*usual, minSlowDuration) && in.Decision.WarmUp == 0 && !stillLoading(&in) && !delayedBySync(&in)
 }
 
