@@ -31,8 +31,12 @@ func run() int {
 	return code
 }
 
-func newRootCommand() *cobra.Command {
+// The setting is global, so it is written once and not for each root command.
+func init() {
 	cobra.EnableCommandSorting = false // --help lists commands in the order of work
+}
+
+func newRootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "migrator",
 		Short: "migrate Apache Kafka clusters from ZooKeeper to KRaft",
