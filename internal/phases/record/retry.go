@@ -68,14 +68,13 @@ func (s *State) retry(at time.Time, again []plan.Action, byOperator bool) {
 	down := s.StoppedByUs()
 	written := map[int32]bool{}
 	failed := map[int32]bool{}
+	doubtful := slices.DeleteFunc(slices.Clone(step.Actions), func(a plan.Action) bool { return !s.mayHaveTakenEffect(step, a) })
+	before := maps.Clone(s.Run.Actions)
 	for _, a := range step.Actions {
 		st := s.Run.Actions[a.ID]
 		if a.Node == nil {
 			if st.Failed {
 				delete(s.Run.Actions, a.ID)
-			}
-			if st.Failed && !st.Spared && a.Kind == plan.RunDrill { // its controller may be down, and the gates would wait for it
-				s.Run.Actions[a.ID] = ActionState{Begun: at, Tries: st.Tries, Running: true}
 			}
 			continue
 		}
@@ -103,13 +102,25 @@ func (s *State) retry(at time.Time, again []plan.Action, byOperator bool) {
 		case st.OK && a.Manual && a.Kind == plan.Stop: // whoever has started it since is told so
 		case a.Kind == plan.Stop && !a.Manual && slices.Contains(down, *a.Node):
 			// The node has not been started since, and the gates of another stop would wait for it forever.
-			if !st.OK {
-				s.Run.Actions[a.ID] = ActionState{Begun: at, Tries: st.Tries, Running: true}
-			}
 		case !st.OK || !written[*a.Node]:
 			delete(s.Run.Actions, a.ID)
 		}
 	}
+	// If such an action has taken effect, its gates can never pass again. Only a probe can tell.
+	for _, a := range doubtful {
+		s.Run.Actions[a.ID] = ActionState{Begun: at, Tries: before[a.ID].Tries, Running: true}
+	}
+}
+
+// mayHaveTakenEffect reports that a disruptive action was sent without success, and that no later
+// start of its node has settled the outcome.
+func (s *State) mayHaveTakenEffect(step plan.Step, a plan.Action) bool {
+	st := s.Run.Actions[a.ID]
+	sent := st.Running || st.Failed && !st.Spared
+	if !sent || a.Manual || !a.Kind.Disruptive() {
+		return false
+	}
+	return a.Node == nil || !step.Starts(*a.Node) || slices.Contains(s.StoppedByUs(), *a.Node)
 }
 
 // entrustAgain: a folder that is formatted stays as it is, and its controller may
