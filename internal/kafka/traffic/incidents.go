@@ -108,6 +108,9 @@ func (w *Watch) summarize() {
 				stopped[id] = true
 			}
 		}
+		if proven := w.provenSince(app); id.Kind == Group && proven.Before(confirmed[id]) {
+			confirmed[id] = proven
+		}
 	}
 	counted := map[Application]bool{}
 	for key, i := range w.incidents {
@@ -136,6 +139,20 @@ func (w *Watch) summarize() {
 		out.Critical = append(out.Critical, w.stateOf(pattern, confirmed))
 	}
 	w.summary = out
+}
+
+// provenSince returns the time after which a group has shown that it can still connect. A lack of
+// work proves nothing, because its producers may be locked out too. A group that was already idle
+// before the last disturbance proves it with members that outlast their session.
+func (w *Watch) provenSince(group *application) (proven time.Time) {
+	for s := range group.steadyStreams {
+		proven = slices.MaxFunc([]time.Time{proven, s.proven}, time.Time.Compare)
+	}
+	wasIdle := len(w.disturbances) == 0 || w.disturbances[len(w.disturbances)-1].From.Sub(proven) > 2*steadyGap
+	if wasIdle && !group.membersSince.IsZero() && w.last.Sub(group.membersSince) > minStall {
+		return w.last.Add(-minStall)
+	}
+	return proven
 }
 
 func (w *Watch) stateOf(pattern Application, confirmed map[Application]time.Time) Critical {

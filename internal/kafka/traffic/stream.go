@@ -46,7 +46,8 @@ type stream struct {
 	wasRegular         bool // the last run had only short pauses
 
 	okAt        time.Time // the last sample at which it had moved, or had no work
-	confirmed   time.Time // it has worked since then
+	confirmed   time.Time // it has worked since then, or has had no work
+	proven      time.Time // it has moved since then
 	stall, idle time.Duration
 	steady      bool
 	stopped     bool // it is the cause of an incident
@@ -120,7 +121,7 @@ func (s *stream) move(r reading) {
 	s.moves++
 	s.records += r.offset - s.offset
 	s.earlier, s.offset, s.endAtMove = s.offset, r.offset, r.end
-	s.movedAt, s.okAt, s.confirmed = r.at, r.at, r.previous
+	s.movedAt, s.okAt, s.confirmed, s.proven = r.at, r.at, r.previous, r.previous
 	s.stall, s.idle, s.stopped = 0, 0, false
 	s.steady = s.steady || s.hasProvenSteady(r)
 }

@@ -31,6 +31,8 @@ type application struct {
 	feeds   map[string]*feed // by topic
 	missing time.Duration
 	denied  bool
+	// membersSince is zero while a group has no members.
+	membersSince time.Time
 }
 
 // feed is an application's use of one topic.
@@ -128,6 +130,9 @@ func (w *Watch) seeGroup(id Application, group facts.GroupOffsets, topics map[st
 		return
 	}
 	r.critical, r.hasMembers, r.rebalancing = w.isCritical(id), group.HasMembers, group.Rebalancing
+	if app.membersSince = cmp.Or(app.membersSince, r.at); !group.HasMembers {
+		app.membersSince = time.Time{}
+	}
 	maps.DeleteFunc(app.feeds, func(topic string, _ *feed) bool { return group.Committed[topic] == nil })
 	var found [rewound + 1][]suspect
 	for name, offsets := range group.Committed {

@@ -244,3 +244,26 @@ func BenchmarkSee_5000GroupsOn200000Partitions(b *testing.B) {
 		w.See(facts.Known(sample, "test", now), Migration{})
 	}
 }
+
+func TestWatch_ACriticalGroupWithoutWorkProvesNothing(t *testing.T) {
+	for name, tt := range map[string]struct {
+		idleBefore time.Duration
+		members    bool
+		confirmed  bool
+	}{
+		"locked out together with its producers": {0, true, false},
+		"idle before, and gone afterward":        {10 * time.Minute, false, false},
+		"idle before, and still connected":       {10 * time.Minute, true, true},
+	} {
+		s := newShop("billing")
+		s.run(5 * time.Minute)
+		s.rate = [2]int64{}
+		s.run(tt.idleBefore)
+		s.restart(1)
+		s.group.HasMembers = tt.members
+		s.run(2 * time.Minute)
+		if c := s.Summary().Critical[0]; c.Confirmed.Before(s.DisturbedUntil()) == tt.confirmed {
+			t.Errorf("%s: confirmed at %s, disturbed until %s", name, c.Confirmed, s.DisturbedUntil())
+		}
+	}
+}
