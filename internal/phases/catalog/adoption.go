@@ -1,6 +1,8 @@
 package catalog
 
 import (
+	"slices"
+
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -30,10 +32,15 @@ func Adoption(at cluster.Phase, migrated bool) Plan {
 		p.Enter, p.Steps = concat(p.Enter, gates.PreMigration, gates.MetadataVersion), append(p.Steps, backup)
 	}
 	beforeController := concat(beforeRestart, gates.QuorumFormed, gates.QuorumHeadroom)
+	// A controller with migration disabled holds the metadata migration back until the others are correct.
+	controllers := []string{Correct, EnableMigration}
+	if migrated { // its election would now finalize the migration
+		slices.Reverse(controllers)
+	}
+	for _, id := range controllers {
+		p.Steps = append(p.Steps, roll(id, cluster.Controller, cluster.KRaftMigrating, plan.ActiveCtlLast, beforeController, undoCorrection))
+	}
 	p.Steps = append(p.Steps,
-		roll(Correct, cluster.Controller, cluster.KRaftMigrating, plan.ActiveCtlLast, beforeController, undoCorrection),
-		// A controller with migration disabled holds the metadata migration back until the others are correct.
-		roll(EnableMigration, cluster.Controller, cluster.KRaftMigrating, plan.ActiveCtlLast, beforeController, undoCorrection),
 		roll(Correct, cluster.Broker, cluster.KRaft, plan.NoRule, concat(beforeBroker, dualWriting...), undoCorrection),
 		elect, canaryTopic)
 	return p
