@@ -1,8 +1,10 @@
 package configgen
 
 import (
+	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -28,7 +30,8 @@ func Endangering(before, after []byte) ([]string, error) {
 	for _, key := range d.Keys() {
 		was, is := strings.TrimSpace(old[key]), strings.TrimSpace(d.Set[key])
 		loses := was == "" || slices.ContainsFunc(list(was), func(entry string) bool { return !slices.Contains(list(is), entry) })
-		if slices.Contains(pinnedKeys, key) && !samePinned(key, was, is) || slices.Contains(growingKeys, key) && loses {
+		pinned := slices.Contains(pinnedKeys, key) && !samePinned(key, was, is)
+		if pinned || slices.Contains(growingKeys, key) && loses || locksOutNodes(old, key, is) {
 			keys = append(keys, key)
 		}
 	}
@@ -70,4 +73,16 @@ func Inherited(before, after, controller []byte) (keys []string) {
 	}
 	slices.Sort(keys)
 	return slices.Compact(keys)
+}
+
+// GovernsDeletion reports whether a broker's key decides when records or offsets are deleted.
+func GovernsDeletion(key string) bool {
+	return strings.Contains(key, ".retention.") || strings.HasPrefix(key, "log.clean")
+}
+
+// MinISR returns the min.insync.replicas of a broker that starts with the file, or 0 if that is unknown.
+func MinISR(file []byte) int {
+	values, _ := Values(file) // Kafka would not start with it
+	n, _ := strconv.Atoi(cmp.Or(strings.TrimSpace(values["min.insync.replicas"]), "1"))
+	return n
 }

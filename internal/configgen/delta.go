@@ -55,6 +55,12 @@ func (d Delta) Keys() []string {
 	return slices.Sorted(slices.Values(slices.AppendSeq(slices.Clone(d.Removed), maps.Keys(d.Set))))
 }
 
+// StandardKeys are the keys that Kafka defines. Only these may be shown, because a stray line can be
+// part of a password.
+func (d Delta) StandardKeys() []string {
+	return slices.DeleteFunc(d.Keys(), func(key string) bool { _, known := Standard(key, ""); return !known })
+}
+
 // Lines are the configs that the delta sets, as lines of a properties file.
 func (d Delta) Lines() string {
 	var b strings.Builder

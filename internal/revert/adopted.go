@@ -35,7 +35,7 @@ func (b *backBuilder) converted(n config.Node, mode cluster.Mode, now []byte) (e
 		}
 		file = out.File
 	}
-	b.reducedTo[n.ID] = fmt.Sprintf("The earlier properties file of broker %d is unknown, so its ZooKeeper configs are taken from the other nodes. Review the diff.", n.ID)
+	b.reducedTo[n.ID] = fmt.Sprintf("The earlier properties file of broker %d is unknown, so its ZooKeeper configs are taken from the other nodes. Review the diff.%s", n.ID, b.outdatedBackups(n, mode, now))
 	return earlier{planner.Hash(file), file, convertedSource}, nil
 }
 
@@ -59,13 +59,4 @@ func (b *backBuilder) requireListedDirs() error {
 		}
 	}
 	return nil
-}
-
-// derivable reports whether a broker's earlier file can be made from its current one.
-func (b *backBuilder) derivable(n config.Node, mode cluster.Mode, now []byte) bool {
-	if is, _ := configgen.Mode(now, n.Role); is != cluster.KRaft {
-		return true
-	}
-	_, err := b.converted(n, mode, now)
-	return err == nil
 }

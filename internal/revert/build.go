@@ -273,8 +273,8 @@ func (b *backBuilder) unrecorded(n config.Node, mode cluster.Mode, before string
 		if why == nil {
 			return converted, true, nil
 		}
-		err = fmt.Errorf("the journal does not contain the properties file that broker %d had in %s mode, and there is no backup next to %s. It cannot be derived, because %v: "+
-			"get that file from configuration management or a backup, put it on the node as `%s.migrator-<first 12 digits of its SHA-256>.bak`, and repeat the command", n.ID, mode, n.Properties, why, n.Properties)
+		err = fmt.Errorf("the journal does not contain the properties file that broker %d had in %s mode, and there is no current backup next to %s.%s It cannot be derived, because %v: "+
+			"get that file from configuration management or a backup, put it on the node as `%s.migrator-<first 12 digits of its SHA-256>.bak`, and repeat the command", n.ID, mode, n.Properties, b.outdatedBackups(n, mode, now), why, n.Properties)
 		if planner.CanJoin(n) && !b.in.State.Adopt {
 			err = fmt.Errorf("%w. If the broker was added during the migration and no revert has begun, run %s instead", err, cmdline.For(b.In.Migration.Name, "migrator node add --node %v", n.ID).Code())
 		}
@@ -308,7 +308,7 @@ func (b *backBuilder) reduced(n config.Node, mode cluster.Mode, before string, n
 	}
 	b.Contents[before], b.Contents[out.After] = now, out.File
 	b.written[n.ID] = out.After
-	b.reducedTo[n.ID] = fmt.Sprintf("The original properties file of broker %d is unknown: it is not in the journal, and there is no backup next to %s. The broker gets its current file without the lines that %s mode rejects, which may differ from the original. "+
-		"To restore the original instead, put it on the node as `%s.migrator-<first 12 digits of its SHA-256>.bak`.", n.ID, n.Properties, mode, n.Properties)
+	b.reducedTo[n.ID] = fmt.Sprintf("The original properties file of broker %d is unknown: it is not in the journal, and there is no current backup next to %s.%s The broker gets its current file without the lines that %s mode rejects, which may differ from the original. "+
+		"To restore the original instead, put it on the node as `%s.migrator-<first 12 digits of its SHA-256>.bak`.", n.ID, n.Properties, b.outdatedBackups(n, mode, now), mode, n.Properties)
 	return before, out.After, out.Diff, nil
 }

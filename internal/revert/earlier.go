@@ -2,10 +2,13 @@ package revert
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -47,21 +50,15 @@ func (b *backBuilder) recorded(n config.Node, mode cluster.Mode) (earlier, bool,
 	return earlier{sha, data, "saved when the forward plan was approved"}, true, nil
 }
 
-// copied is the file among the copies beside the present one. Of several that
-// could be meant none is taken: a wrong file would be worse than a question.
+// copied returns the backup on the node from which the present file was made. Any other backup is
+// outdated: it may lack an edit, such as a longer retention.
 func (b *backBuilder) copied(n config.Node, mode cluster.Mode, now []byte) (earlier, bool, error) {
-	if _, edited := b.in.State.Edited[n.ID]; edited && b.derivable(n, mode, now) { // the backups lack the edit
-		return earlier{}, false, nil
-	}
 	f := b.in.Snapshot.Kept[n.ID]
 	all, ok := f.Get()
 	if !ok {
 		return earlier{}, false, fmt.Errorf("the journal does not contain the properties file that broker %d had in %s mode, and it is unknown whether there is a backup next to %s: %s", n.ID, mode, n.Properties, f.Cause())
 	}
-	meant := inFileMode(all, mode)
-	if became := b.became(n, meant, now); len(meant) > 1 && len(became) == 1 {
-		meant = became
-	}
+	meant := slices.DeleteFunc(inFileMode(all, mode), func(c facts.KeptFile) bool { return b.whyOutdated(n, c, now) != "" })
 	switch len(meant) {
 	case 0:
 		return earlier{}, false, nil
@@ -73,24 +70,38 @@ func (b *backBuilder) copied(n config.Node, mode cluster.Mode, now []byte) (earl
 	}
 }
 
-// became are the copies that, rendered as a plan forward would, give exactly
-// the present file. Copies of an earlier attempt do not, if anything changed.
-func (b *backBuilder) became(n config.Node, copies []facts.KeptFile, now []byte) []facts.KeptFile {
+// whyOutdated is empty if a forward plan would render the backup into the present file.
+func (b *backBuilder) whyOutdated(n config.Node, backup facts.KeptFile, now []byte) (why string) {
 	mode, err := configgen.Mode(now, n.Role)
 	if err != nil {
-		return nil
+		return err.Error()
 	}
+	changed, _ := configgen.DeltaOf(backup.Content, now) // the rendering reports an error
+	// The rendering would hide an edit that migrations.yaml repeats.
+	hidden := slices.DeleteFunc(changed.Keys(), func(key string) bool { return !configgen.GovernsDeletion(key) || len(n.SettingValues(key)) == 0 })
 	all, _ := b.in.Snapshot.Dynamic.Get()
-	var out []facts.KeptFile
-	for _, c := range copies {
-		for _, dynamic := range [][]configgen.Dynamic{nil, configgen.EffectiveDynamic(n.ID, all)} { // an earlier release wrote none
-			if forward, err := b.RenderWith(n, mode, c.SHA256, c.Content, dynamic); err == nil && bytes.Equal(forward.File, now) {
-				out = append(out, c)
-				break
-			}
+	for _, dynamic := range [][]configgen.Dynamic{nil, configgen.EffectiveDynamic(n.ID, all)} { // an earlier release wrote none
+		forward, err := b.RenderWith(n, mode, backup.SHA256, backup.Content, dynamic)
+		if err != nil {
+			why = err.Error()
+			continue
 		}
+		if len(hidden) == 0 && bytes.Equal(forward.File, now) {
+			return ""
+		}
+		delta, _ := configgen.DeltaOf(forward.File, now) // both have been parsed
+		why = "the current file differs in " + cmp.Or(sanitize.Line(humanize.List(slices.Concat(hidden, delta.StandardKeys()), maxLines)), "other lines")
 	}
-	return out
+	return why
+}
+
+// outdatedBackups explains why the backups on a node are not used. It is empty if there are none.
+func (b *backBuilder) outdatedBackups(n config.Node, mode cluster.Mode, now []byte) (text string) {
+	all, _ := b.in.Snapshot.Kept[n.ID].Get()
+	for _, backup := range inFileMode(all, mode) {
+		text += " " + backup.Path + " is outdated: " + b.whyOutdated(n, backup, now) + "."
+	}
+	return text
 }
 
 func inFileMode(copies []facts.KeptFile, mode cluster.Mode) []facts.KeptFile {

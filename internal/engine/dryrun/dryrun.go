@@ -4,6 +4,7 @@ package dryrun
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -181,7 +182,7 @@ func (s *Seen) BuildBack(m config.Migration, to cluster.Phase) (planner.Built, e
 			state.Down[n.ID] = true
 		}
 	}
-	built, _, err := revert.Build(revert.Inputs{State: state,
+	built, _, err := revert.Build(revert.Inputs{State: state, Content: func(string) ([]byte, error) { return nil, errors.New("there is no journal") },
 		Inputs: planner.Inputs{Migration: m, Snapshot: s.Snapshot, ClusterID: s.ClusterID, Plan: row, Located: s.Located.Phase}})
 	return built, err
 }

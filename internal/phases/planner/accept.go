@@ -65,12 +65,7 @@ func (b *acceptBuilder) accept(n config.Node, e gates.Edit) (record.Edit, error)
 		return record.Edit{}, err
 	}
 	b.Contents[e.After] = file.Content
-	out := record.Edit{Node: n.ID, File: e.After, Keys: []string{}}
-	for _, key := range delta.Keys() {
-		if _, known := configgen.Standard(key, ""); known { // a stray line can be part of a password
-			out.Keys = append(out.Keys, key)
-		}
-	}
+	out := record.Edit{Node: n.ID, File: e.After, Keys: append([]string{}, delta.StandardKeys()...)}
 	if out.Original, err = b.carry(b.state.Originals[n.ID], e, delta); err != nil {
 		return out, err
 	}
