@@ -106,6 +106,7 @@ func TestStored_MatchesFoldOnRandomACLHistories(t *testing.T) {
 				}
 			}
 			image, err := imageWithACLs(log)
+			image.Scram.Partial = false // it tells how the log was read
 			check("image", reference(newest), image, err)
 			rules := 0
 			for _, of := range image.Carried {

@@ -11,6 +11,8 @@ type ScramHistory struct {
 	Last map[UserCredential]ScramWrite
 	// Incomplete is set if the records before the snapshot exist, but cannot be read.
 	Incomplete bool
+	// Partial is set unless the records were read from the beginning of the log.
+	Partial bool
 }
 
 // ScramWrite is one record. It is zero for a credential that is older than all records that were read.
@@ -40,7 +42,7 @@ func (f *Fold) beginHistory() {
 	for credential := range f.state.scram.Last {
 		f.state.scram.Last[credential] = ScramWrite{}
 	}
-	if len(f.state.scram.Last) > 0 {
+	if f.state.scram.Partial = f.next > 1; len(f.state.scram.Last) > 0 {
 		f.history = offsetRange{f.next - scramLookback, f.next}
 	}
 }
@@ -56,6 +58,7 @@ func (f *Fold) NextHistory(logStart int64) (offset int64, needed bool) {
 func (f *Fold) ApplyHistory(b []byte) {
 	from := f.history.from
 	f.image = nil
+	f.state.scram.Partial = f.state.scram.Partial && from > 1
 	if err := f.readHistory(b); err != nil && !errors.Is(err, errTorn) || f.history.from == from {
 		f.state.scram.Incomplete, f.history = true, offsetRange{}
 	}

@@ -42,6 +42,12 @@ func (h ScramHistory) AtRisk(inSnapshots func(ScramWrite) bool) []string {
 	return mechanisms
 }
 
+// AtRiskWithoutSnapshot is AtRisk for a node that replays the whole log.
+func (h ScramHistory) AtRiskWithoutSnapshot() []string {
+	h.Incomplete = h.Incomplete || h.Partial // a deletion may precede the records that were read
+	return h.AtRisk(func(ScramWrite) bool { return false })
+}
+
 func (h ScramHistory) canLose(mechanism string, inSnapshots func(ScramWrite) bool) bool {
 	var live, deleted []uint32
 	for credential, write := range h.Last {

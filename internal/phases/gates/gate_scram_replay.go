@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
 )
@@ -35,6 +36,10 @@ func ScramAtRisk(snap facts.Snapshot) []string {
 	lg, _ := snap.Log.Get()
 	if len(lg.Image.Scram.Last) == 0 {
 		return nil
+	}
+	// A broker writes no snapshot in a ZooKeeper mode, and its first one an interval after it has left that mode.
+	if lg.Image.State == cluster.StateMigration {
+		return lg.Image.Scram.AtRiskWithoutSnapshot()
 	}
 	maxAge := maxSnapshotAge(snap)
 	return lg.Image.Scram.AtRisk(func(write kraftlog.ScramWrite) bool {
