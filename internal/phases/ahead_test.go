@@ -36,6 +36,7 @@ func disjointTopics(underReplicated ...string) facts.Snapshot {
 		}
 	}
 	s.Metadata = known(md)
+	s.Probes = map[int32]facts.Fact[facts.Probe]{1: known(facts.Probe{}), 2: known(facts.Probe{}), 3: known(facts.Probe{})}
 	return s
 }
 

@@ -13,12 +13,12 @@ import (
 // IncidentSet holds nothing. It gives the incidents of applications a verdict, which an override needs.
 const IncidentSet = "applications"
 
-// withApplicationGates adds the gates about the user's applications. Plans do not store them, so an
+// withApplicationGates adds the gates about what the user's applications experience. Plans do not store them, so an
 // application can be marked as critical while a plan runs. step is the open or next one.
 func withApplicationGates(sets []gates.Set, s record.State, step plan.Step, limits config.Gates, apps traffic.Summary) []gates.Set {
-	add := func(key, gate string) {
+	add := func(key string, names ...string) {
 		if i := slices.IndexFunc(sets, func(set gates.Set) bool { return set.Key == key }); i >= 0 {
-			sets[i].Gates = append(slices.Clip(sets[i].Gates), gate)
+			sets[i].Gates = append(slices.Clip(sets[i].Gates), names...)
 		}
 	}
 	if NeedsGateCommand(s, step, limits) && !Paused(s) {
@@ -27,11 +27,15 @@ func withApplicationGates(sets []gates.Set, s record.State, step plan.Step, limi
 	if limits.CommandInSoak && s.Soaking() {
 		add(SoakSet, gates.OwnCommand)
 	}
-	if len(apps.Critical) > 0 && s.Soaking() {
-		add(SoakSet, gates.CriticalApplications)
+	outcomes := []string{gates.BrokersHealthy}
+	if len(apps.Critical) > 0 {
+		outcomes = append(outcomes, gates.CriticalApplications)
 	}
-	if len(apps.Critical) > 0 && canWaitForApplications(s, step) {
-		add(gates.StepKey(step.ID, "before"), gates.CriticalApplications)
+	if s.Soaking() {
+		add(SoakSet, outcomes...)
+	}
+	if canWaitForApplications(s, step) {
+		add(gates.StepKey(step.ID, "before"), outcomes...)
 	}
 	shown := gates.Set{Key: IncidentSet, Need: 1}
 	for _, i := range apps.Incidents {

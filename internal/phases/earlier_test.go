@@ -58,6 +58,11 @@ type keptCase struct {
 	says   string                                                     // of a refusal
 }
 
+const (
+	longerRetention = "log.retention.hours=9000\n"
+	leftoverMap     = "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT\n"
+)
+
 func lostJournal() []keptCase {
 	both := func(zk, migrating []byte) []string { return []string{string(zk), string(migrating)} }
 	return []keptCase{
@@ -70,19 +75,21 @@ func lostJournal() []keptCase {
 				return []string{string(zk), string(zk) + "old=1\n", string(migrating), string(migrating) + "old=1\n"}
 			},
 			want: func(zk, migrating []byte) []string { return []string{string(migrating), string(zk)} }},
-		{name: "two that may both be it are a question", mode: cluster.ZKMigrating,
-			copies: func(zk, _ []byte) []string { return []string{string(zk) + "a=1\n", string(zk) + "a=2\n"} },
-			says:   "broker 1 had in zk mode, and 2 backups on the node could be that file (/etc/kafka/1.properties.migrator-"},
+		{name: "a backup from before an edit is not used", mode: cluster.ZKMigrating, copies: func(zk, _ []byte) []string { return []string{string(zk)} },
+			change: func(s *facts.Snapshot, _, migrating map[int32][]byte) {
+				*s = holding(*s, map[int32][]byte{1: append([]byte(longerRetention), migrating[1]...)})
+			},
+			want: func(zk, _ []byte) []string { return []string{longerRetention + string(zk) + leftoverMap} }},
 		{name: "a KRaft file without any copy or model is refused", mode: cluster.KRaft, copies: func(_, _ []byte) []string { return nil },
 			change: func(s *facts.Snapshot, _, _ map[int32][]byte) {
 				for _, id := range []int32{3001, 3002, 3003} {
 					delete(s.Files, id)
 				}
 			},
-			says: "broker 1 had in zk-migrating mode, and there is no backup next to /etc/kafka/1.properties"},
+			says: "broker 1 had in zk-migrating mode, and there is no current backup next to /etc/kafka/1.properties"},
 		{name: "an original that nobody kept is the present file without the lines that ZooKeeper mode refuses", mode: cluster.ZKMigrating, copies: func(_, _ []byte) []string { return nil },
 			want: func(zk, _ []byte) []string {
-				return []string{string(zk) + "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT\n"}
+				return []string{string(zk) + leftoverMap}
 			}},
 		{name: "a node that nobody could look at is no node without copies", mode: cluster.ZKMigrating, copies: both,
 			change: func(s *facts.Snapshot, _, _ map[int32][]byte) {

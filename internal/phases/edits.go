@@ -1,9 +1,11 @@
 package phases
 
 import (
+	"maps"
 	"slices"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
@@ -83,4 +85,36 @@ func startedWith(s record.State, snap facts.Snapshot, id int32, stored planner.C
 	}
 	file, _ := snap.Files[id].Get()
 	return file.Content
+}
+
+// EditRisks checks the edited files together. newFindings repeats preflight for them, and may be nil.
+func EditRisks(s record.State, in Situation, stored planner.Contents, newFindings func(recorded, edited facts.Snapshot) []gates.EditRisk) (risks []gates.EditRisk) {
+	if len(in.Edits) == 0 {
+		return nil
+	}
+	recorded := in.Snapshot
+	recorded.Files = maps.Clone(recorded.Files)
+	for id, e := range in.Edits {
+		f := recorded.Files[id]
+		file, _ := f.Get()
+		file.SHA256 = e.Before
+		file.Content, _ = stored(e.Before) // without it, the edit is not harmless
+		recorded.Files[id] = facts.Known(file, f.Source(), f.Begun())
+	}
+	var nodes []configgen.NodeFiles
+	for _, n := range in.Inventory.Nodes() {
+		next, _ := in.Snapshot.Files[n.ID].Get()
+		if next.Exists {
+			nodes = append(nodes, configgen.NodeFiles{Node: n, Running: startedWith(s, recorded, n.ID, stored), Next: next.Content})
+		}
+	}
+	conflicts := configgen.LoginConflicts(nodes)
+	for _, listener := range slices.Sorted(maps.Keys(conflicts)) {
+		risks = append(risks, gates.EditRisk{Subject: "logins on " + sanitize.Line(listener), Text: conflicts[listener],
+			Fix: "Change a password in three rounds, each with a restart: add a second user, log in as that user, and remove the first one."})
+	}
+	if newFindings != nil {
+		risks = append(risks, newFindings(recorded, in.Snapshot)...)
+	}
+	return risks
 }

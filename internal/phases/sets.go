@@ -18,6 +18,7 @@ import (
 const (
 	WatchSet = "watch"
 	SoakSet  = "soak"
+	EditSet  = "edits"
 	// RevertSet is shown from load on and holds no step back: a broker that could
 	// not go back to ZooKeeper must be known long before finalize asks.
 	RevertSet = "revert"
@@ -127,17 +128,8 @@ func doneOf(s record.State, step plan.Step, snap facts.Snapshot, inv cluster.Inv
 	if ComparesConfigs(step) {
 		done = append(done, gates.SameIdentity)
 	}
-	if len(ScramSample(step, snap)) > 0 {
+	if log, _ := snap.Log.Get(); step.Kind == plan.Roll && step.Mode == cluster.KRaft && len(log.Image.Scram.Last) > 0 {
 		done = append(done, gates.ScramLoaded)
 	}
 	return done
-}
-
-// ScramSample returns the users whose credentials are checked after a step, if any.
-func ScramSample(step plan.Step, snap facts.Snapshot) []string {
-	if step.Kind != plan.Roll || step.Mode != cluster.KRaft {
-		return nil
-	}
-	log, _ := snap.Log.Get() // while it is unknown, so is the gate caught-up
-	return gates.ScramSample(log.Image)
 }

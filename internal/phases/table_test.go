@@ -97,17 +97,18 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 		use("step "+s.ID, s.Done)
 	}
 	use("the soak", catalog.Soak())
-	use("with applications", []string{gates.Applications, gates.CriticalApplications})
+	use("with applications", []string{gates.Applications, gates.CriticalApplications, gates.BrokersHealthy})
+	use("with edits", []string{gates.EditsSafe})
 	use("the clock", restarting)
 	use("the alarms", Alarms())
 	for _, p := range cluster.Phases() {
 		use("the watch", watchGates(record.State{Phase: p}))
 	}
-	users := facts.Log{Image: kraftlog.Image{Carried: kraftlog.Settings{{Kind: kraftlog.Scram, Name: "app"}: {"SCRAM-SHA-256": "x"}}}}
+	users := facts.Log{Image: kraftlog.Image{Scram: kraftlog.ScramHistory{Last: map[kraftlog.UserCredential]kraftlog.ScramWrite{{User: "app"}: {}}}}}
 	use("after a roll", doneOf(record.State{}, plan.Step{Kind: plan.Roll, Mode: cluster.KRaft, Done: []string{gates.SettingsInForce}}, facts.Snapshot{Log: facts.Known(users, "log", time.Now())}, cluster.Inventory{}))
 	use("the handover", restartorder.GatesBefore(record.State{}, plan.Step{Kind: plan.Znodes}))
 	use("a step that installs", []string{gates.VersionReached})
-	use("the last batch of load", []string{gates.OthersReady})
+	use("the last batch of load", []string{gates.OthersReady, gates.MetadataFits})
 	for name, used := range names {
 		if !used {
 			t.Errorf("gate %s is judged nowhere", name)

@@ -136,9 +136,13 @@ func checkSafeToStop(ctx context.Context, brokers *kafkaread.Brokers, m member) 
 	for _, p := range metadata.Partitions {
 		topics[p.Topic] = true
 	}
-	minISR, err := brokers.MinISR(ctx, slices.Sorted(maps.Keys(topics)))
+	described, err := brokers.MinISR(ctx, slices.Sorted(maps.Keys(topics)))
 	if err != nil {
 		return err
+	}
+	minISR := map[string]int{}
+	for topic, value := range described {
+		minISR[topic] = value.Replicas
 	}
 	return recovery.CheckSafeToStop(m.ID, metadata.Partitions, minISR, alive)
 }

@@ -21,6 +21,7 @@ type round struct {
 	metadataRead func()
 	leaders      chan leaderClaim     // one claim for each controller that answered or failed
 	names        facts.Fact[[]string] // of the topics in ZooKeeper; belongs to who collects
+	minISR       facts.Fact[minISRs]  // likewise
 }
 
 type leaderClaim struct {
@@ -82,7 +83,6 @@ func (o *Observer) apiReads(r *round, want Want) []read {
 		reads = append(reads, o.namedReads(r)...)
 	}
 	reads = append(reads, o.settingReads(r, want)...)
-	reads = append(reads, o.scramReads(r, want.Scram)...)
 	if !want.Quorum {
 		return reads
 	}

@@ -19,6 +19,8 @@ func openBrokers(b *kafkaread.Brokers) brokersSource {
 		metadata:       b.Metadata,
 		hidden:         b.Hidden,
 		absentAt:       b.AbsentAt,
+		topicsAt:       b.TopicsAt,
+		avoid:          b.Avoid,
 		minISR:         b.MinISR,
 		logSizes:       b.LogSizes,
 		endOffsets:     b.EndOffsets,
@@ -145,7 +147,7 @@ func judgeable(q facts.Quorum, err error) (facts.Quorum, error) {
 // canaryFact keeps of the canary's book what gates and pages look at.
 func canaryFact(s canary.Stats) facts.Canary {
 	return facts.Canary{
-		Client: s.Client, ProbeStates: s.ProbeStates, Latency: s.Latency, Denied: s.Denied,
+		Client: s.Client, ProbeStates: s.ProbeStates, Latency: s.Latency, Denied: s.Denied, LastError: facts.LoggedError{Text: s.LastError, Last: s.LastErrorAt},
 		Stall: s.CurrentProduceStall, LastAck: s.LastAck, MetadataStall: s.CurrentMetadataStall, Waits: s.ProduceWaits, MetadataWaits: s.MetadataWaits,
 		MarkerKey: s.LastMetadataWrite.Key, MarkerValue: s.LastMetadataWrite.Value, MarkerAt: s.LastMetadataWrite.At, MarkerEvery: s.MetadataEvery,
 	}

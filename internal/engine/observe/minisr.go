@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/zkread"
 )
 
@@ -20,11 +21,13 @@ const (
 	maxDescribed = 100
 )
 
+type minISRs = map[string]kafkaread.TopicMinISR
+
 // topicConfigs has the stored overrides of each topic for which they are known.
 type topicConfigs = map[string]map[string]string
 
 // readMinISR refreshes min.insync.replicas beside the rounds, for the topics that this round has seen.
-func (o *Observer) readMinISR(ctx context.Context, s *facts.Snapshot, want Want) {
+func (o *Observer) readMinISR(ctx context.Context, s *facts.Snapshot, r *round, want Want) {
 	if !want.MinISR || ctx.Err() != nil {
 		return
 	}
@@ -36,7 +39,7 @@ func (o *Observer) readMinISR(ctx context.Context, s *facts.Snapshot, want Want)
 	yields := want.Yield && !log.Rules() // the metadata log answers without ZooKeeper
 	var first <-chan struct{}
 	if !known || !want.Headless && !yields && !blind {
-		first = o.minISR.refresh(ctx, o, minISRSource, minISREvery, scanLimit, func(ctx context.Context) (map[string]int, error) {
+		first = o.minISR.refresh(ctx, o, minISRSource, minISREvery, scanLimit, func(ctx context.Context) (minISRs, error) {
 			md, known := metadata.Get()
 			if !known {
 				return nil, errors.New(metadata.Cause())
@@ -44,7 +47,7 @@ func (o *Observer) readMinISR(ctx context.Context, s *facts.Snapshot, want Want)
 			return o.effectiveMinISR(ctx, topicNames(md), stored)
 		})
 	}
-	o.collect(ctx, s, []read{taken(o, &o.minISR, minISRSource, first, func(s *facts.Snapshot, f facts.Fact[map[string]int]) { s.MinISR = f })})
+	o.collect(ctx, s, []read{taken(o, &o.minISR, minISRSource, first, func(_ *facts.Snapshot, f facts.Fact[minISRs]) { r.minISR = f })})
 }
 
 // configStore reads the source of truth for topic configs. It is nil if only the brokers can provide them.
@@ -69,7 +72,7 @@ func (o *Observer) configStore(s *facts.Snapshot) func(context.Context) (topicCo
 
 // effectiveMinISR takes the overrides of a large cluster from its store, and the default from a
 // sample of the other topics. The brokers are queried for values that the store does not provide.
-func (o *Observer) effectiveMinISR(ctx context.Context, topics []string, stored func(context.Context) (topicConfigs, error)) (map[string]int, error) {
+func (o *Observer) effectiveMinISR(ctx context.Context, topics []string, stored func(context.Context) (topicConfigs, error)) (minISRs, error) {
 	if len(topics) <= maxDescribed || stored == nil {
 		return o.sources.brokers.minISR(ctx, topics)
 	}
@@ -77,13 +80,13 @@ func (o *Observer) effectiveMinISR(ctx context.Context, topics []string, stored 
 	if err != nil && !errors.As(err, new(*zkread.PartialError)) {
 		return nil, err
 	}
-	out := make(map[string]int, len(topics))
+	out := make(minISRs, len(topics))
 	var defaulted, unclear []string
 	for _, topic := range topics {
 		config, known := configs[topic]
 		text, overridden := config["min.insync.replicas"]
 		if n, err := strconv.Atoi(strings.TrimSpace(text)); err == nil {
-			out[topic] = n
+			out[topic] = kafkaread.TopicMinISR{Replicas: n}
 		} else if known && !overridden {
 			defaulted = append(defaulted, topic)
 		} else {
@@ -105,8 +108,8 @@ func (o *Observer) effectiveMinISR(ctx context.Context, topics []string, stored 
 }
 
 // majority tolerates topics that were changed or deleted since the store was read.
-func majority(topics []string, values map[string]int) (value int, ok bool) {
-	votes := map[int]int{}
+func majority(topics []string, values minISRs) (value kafkaread.TopicMinISR, ok bool) {
+	votes := map[kafkaread.TopicMinISR]int{}
 	for _, topic := range topics {
 		if n, known := values[topic]; known {
 			if votes[n]++; 2*votes[n] > len(topics) {
@@ -114,5 +117,5 @@ func majority(topics []string, values map[string]int) (value int, ok bool) {
 			}
 		}
 	}
-	return 0, false
+	return value, false
 }

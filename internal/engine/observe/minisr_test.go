@@ -11,11 +11,23 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/kafka/kraftlog"
 )
 
-func forAnyTopics(read func(context.Context) (map[string]int, error)) func(context.Context, []string) (map[string]int, error) {
-	return func(ctx context.Context, _ []string) (map[string]int, error) { return read(ctx) }
+func forAnyTopics(read func(context.Context) (map[string]int, error)) func(context.Context, []string) (minISRs, error) {
+	return fromFiles(func(ctx context.Context, _ []string) (map[string]int, error) { return read(ctx) })
+}
+
+func fromFiles(read func(context.Context, []string) (map[string]int, error)) func(context.Context, []string) (minISRs, error) {
+	return func(ctx context.Context, topics []string) (minISRs, error) {
+		values, err := read(ctx, topics)
+		out := minISRs{}
+		for topic, n := range values {
+			out[topic] = kafkaread.TopicMinISR{Replicas: n, FromFile: true}
+		}
+		return out, err
+	}
 }
 
 func TestMinISR_OfManyTopicsComesFromTheSourceOfTruth(t *testing.T) {
@@ -52,14 +64,14 @@ func TestMinISR_OfManyTopicsComesFromTheSourceOfTruth(t *testing.T) {
 				s.controllers.log = func(_ context.Context, leader int32, q facts.Quorum) (facts.Log, error) {
 					return facts.Log{Leader: leader, Epoch: q.Epoch, Image: image}, c.logErr
 				}
-				s.brokers.minISR = func(_ context.Context, names []string) (map[string]int, error) {
+				s.brokers.minISR = fromFiles(func(_ context.Context, names []string) (map[string]int, error) {
 					out := map[string]int{}
 					for _, name := range names {
 						out[name] = want[name]
 					}
 					described += len(names)
 					return out, nil
-				}
+				})
 				o := newObserver(threeAndThree(), Deps{}, s)
 				got, _ := o.Round(t.Context(), Want{MinISR: true, Log: true, Headless: true}).MinISR.Get()
 				if !maps.Equal(got, want) || described != c.described {
@@ -92,14 +104,14 @@ func TestMinISR_KeepsItsLastAnswerWhileZooKeeperIsBusy(t *testing.T) {
 				var zkErr error
 				s.brokers.metadata, s.zk.topicConfigs = says(md), says(configs)
 				s.zk.registered = func(context.Context) ([]facts.Registration, error) { return []facts.Registration{{ID: 1}}, zkErr }
-				s.brokers.minISR = func(_ context.Context, names []string) (map[string]int, error) {
+				s.brokers.minISR = fromFiles(func(_ context.Context, names []string) (map[string]int, error) {
 					out := map[string]int{}
 					for _, name := range names {
 						out[name] = 2
 					}
 					described += len(names)
 					return out, nil
-				}
+				})
 				o := newObserver(threeAndThree(), Deps{}, s)
 				o.Round(t.Context(), Want{MinISR: true})
 				time.Sleep(minISREvery)

@@ -16,18 +16,19 @@ const maxNewTopics = 200
 // newTopics completes a full read of min.insync.replicas with the topics created since.
 type newTopics struct {
 	of      time.Time // when the full read began
-	minISR  map[string]int
+	minISR  minISRs
 	unknown map[string]attempts // topics that are still missing
 }
 
 // learnTopics reads min.insync.replicas of new topics in the round that first sees them.
 // Otherwise a cluster that keeps creating topics would never have all of them known.
-func (o *Observer) learnTopics(ctx context.Context, s *facts.Snapshot) {
-	known, ok := s.MinISR.Get()
+func (o *Observer) learnTopics(ctx context.Context, s *facts.Snapshot, read facts.Fact[minISRs]) {
+	known, ok := read.Get()
 	if !ok {
+		s.MinISR = facts.Unknown[map[string]int](read.Cause(), read.Source(), read.Begun())
 		return
 	}
-	if o.newTopics.of.Equal(s.MinISR.Begun()) {
+	if o.newTopics.of.Equal(read.Begun()) {
 		known = o.newTopics.minISR
 	}
 	missing, unknown := o.newTopics.due(topicsNotIn(known, s), o.deps.Now())
@@ -39,8 +40,12 @@ func (o *Observer) learnTopics(ctx context.Context, s *facts.Snapshot) {
 			o.minISR.hurry(o.deps.Now())
 		}
 	}
-	o.newTopics = newTopics{s.MinISR.Begun(), known, unknown}
-	s.MinISR = facts.Known(known, s.MinISR.Source(), s.MinISR.Begun())
+	o.newTopics = newTopics{read.Begun(), known, unknown}
+	replicas, fromFile := make(map[string]int, len(known)), make(map[string]bool, len(known))
+	for topic, value := range known {
+		replicas[topic], fromFile[topic] = value.Replicas, value.FromFile
+	}
+	s.MinISR, s.MinISRFromFile = facts.Known(replicas, read.Source(), read.Begun()), fromFile
 }
 
 type attempts struct{ first, last time.Time }
@@ -61,7 +66,7 @@ func (n newTopics) due(missing []string, now time.Time) (due []string, unknown m
 	return due, unknown
 }
 
-func (o *Observer) minISROf(ctx context.Context, topics []string) (map[string]int, bool) {
+func (o *Observer) minISROf(ctx context.Context, topics []string) (minISRs, bool) {
 	if len(topics) > maxNewTopics {
 		return nil, false
 	}
@@ -78,7 +83,7 @@ func (o *Observer) minISROf(ctx context.Context, topics []string) (map[string]in
 }
 
 // topicsNotIn looks at both sources of partitions, because gates use either.
-func topicsNotIn(known map[string]int, s *facts.Snapshot) []string {
+func topicsNotIn(known minISRs, s *facts.Snapshot) []string {
 	missing := map[string]bool{}
 	check := func(topic string) {
 		if _, has := known[topic]; !has {

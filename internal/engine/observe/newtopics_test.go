@@ -14,13 +14,13 @@ func TestMinISROfANewTopicIsKnownInTheSameRound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var asked []string
 		s := healthy()
-		s.brokers.minISR = func(_ context.Context, topics []string) (map[string]int, error) {
+		s.brokers.minISR = fromFiles(func(_ context.Context, topics []string) (map[string]int, error) {
 			if len(topics) == 0 { // the full read
 				return map[string]int{"orders": 2}, nil
 			}
 			asked = append(asked, topics...)
 			return map[string]int{"new": 3}, nil
-		}
+		})
 		o := newObserver(threeAndThree(), Deps{}, s)
 		before, _ := o.Round(t.Context(), Want{MinISR: true}).MinISR.Get()
 		o.sources.brokers.metadata = says(facts.Metadata{Partitions: []facts.Partition{{Topic: "orders"}, {Topic: "new"}}})
@@ -41,10 +41,10 @@ func TestATopicThatBrokersDoNotKnowIsAskedForLessOften(t *testing.T) {
 		asked := 0
 		s := healthy()
 		s.brokers.metadata = says(facts.Metadata{Partitions: []facts.Partition{{Topic: "gone"}}})
-		s.brokers.minISR = func(context.Context, []string) (map[string]int, error) {
+		s.brokers.minISR = fromFiles(func(context.Context, []string) (map[string]int, error) {
 			asked++
 			return map[string]int{}, nil
-		}
+		})
 		o := newObserver(threeAndThree(), Deps{}, s)
 		for range 100 {
 			o.Round(t.Context(), Want{MinISR: true})

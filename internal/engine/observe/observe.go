@@ -72,8 +72,10 @@ type Want struct {
 	OwnEnv []string
 	// Offsets samples the applications' progress, and ZKCommits the offsets that are stored in ZooKeeper.
 	Offsets, ZKCommits bool
-	// Scram selects the SCRAM credentials that brokers are asked for.
-	Scram ScramQuery
+	// Probes compares each broker with a sample of the cluster's metadata.
+	Probes bool
+	// Errors are the nodes whose server logs are searched for errors.
+	Errors []int32
 	// Machines are the nodes whose machine is looked at again (running command,
 	// files); the others keep what an earlier round saw, with its time. Nil: all.
 	Machines []int32
@@ -106,7 +108,7 @@ type Observer struct {
 	machines   sync.Map      // of remote.Node by node id
 	book       addressBook
 	topics     kept[facts.ZKTopics]
-	minISR     kept[map[string]int]
+	minISR     kept[minISRs]
 	dynamic    kept[map[string]map[string]*string]
 	size       kept[facts.ZKSize]
 	notices    kept[int]
@@ -126,6 +128,8 @@ type Observer struct {
 	answers    map[int32]*lastAnswer
 	// These belong to the round whose turn it is.
 	newTopics newTopics
+	prober    prober
+	errors    map[int32]*loggedErrors
 	seen      facts.Snapshot // machine facts of earlier rounds
 	// ownAbout is the batch that the operator's own command was asked about.
 	ownAbout []int32
@@ -215,9 +219,10 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 		s.Log = logOfLeader(s, o.m.Inventory().Controllers)
 	}
 	o.dropDeletedTopics(ctx, &s, r)
-	o.readMinISR(ctx, &s, want)
+	o.probeBrokers(ctx, &s, r, want)
+	o.readMinISR(ctx, &s, r, want)
 	o.wholeMetadata(ctx, &s, r)
-	o.learnTopics(ctx, &s)
+	o.learnTopics(ctx, &s, r.minISR)
 	o.dateDeletions(ctx, &s)
 	markReassignments(&s)
 	o.sampleOffsets(ctx, &s, want)
@@ -227,6 +232,7 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 	o.preflight(ctx, &s, want)
 	o.checkLogins(ctx, &s, want)
 	o.checkMonitoring(ctx, &s, want)
+	o.readErrors(ctx, &s, want)
 	return s
 }
 

@@ -10,7 +10,6 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
 
@@ -61,15 +60,27 @@ func (o *Observer) wholeMetadata(ctx context.Context, s *facts.Snapshot, r *roun
 		unknown("%d topics are missing from the response for an unknown reason: %s", len(missing), second.Cause())
 	case len(a.hidden) > 0:
 		unknown("%s missing from the response, because migrator is not authorized to describe every topic: %s. Run %s, whose finding MIG337 has a command that keeps the access of other clients", humanize.Count(len(a.hidden), "topic is", "topics are"), humanize.List(a.hidden, 5), cmdline.For(o.m.Name, "migrator preflight").Code())
+	case len(old) > 0 && logRules(s): // the probes report this fault, and it must not hold its repair
+		s.Metadata = facts.Known(completedFromLog(md, s), s.Metadata.Source(), s.Metadata.Begun())
 	case len(old) > 0:
 		unknown("%s in %s but unknown to the brokers for more than %s: %s. The brokers' metadata is outdated, or the topic is corrupt", humanize.Count(len(old), "topic is", "topics are"), where, absentLimit, humanize.List(old, 5))
 	}
 }
 
+// completedFromLog adds the partitions of the unreported topics.
+func completedFromLog(md facts.Metadata, s *facts.Snapshot) facts.Metadata {
+	log, _ := s.Log.Get()
+	md.Partitions = slices.Concat(md.Partitions, slices.DeleteFunc(log.Partitions(), func(p facts.Partition) bool {
+		_, unreported := slices.BinarySearch(md.Unreported, p.Topic)
+		return !unreported
+	}))
+	return md
+}
+
 // topicsThatExist names them by the store that rules: ZooKeeper, and from the
 // copy on the metadata log, where a topic is made and deleted first.
 func topicsThatExist(s facts.Snapshot, r *round) (facts.Fact[[]string], string) {
-	if l, ok := s.Log.Get(); ok && (l.Image.State == cluster.StateMigration || l.Image.State == cluster.StatePostMigration) {
+	if l, _ := s.Log.Get(); logRules(&s) {
 		names := make([]string, 0, len(l.Image.Topics))
 		for name := range l.Image.Topics {
 			names = append(names, name)

@@ -68,7 +68,7 @@ func (e *evaluator) canaryPace() canary.Pace {
 		p.Metadata = writeGapPerBroker * time.Duration(len(e.rec.inv.Brokers))
 	}
 	if p.Resting {
-		p.Metadata = max(p.Metadata, restingWriteGap)
+		p.Metadata += restingWriteGap
 	}
 	return p
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/humanize"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/planner"
@@ -21,6 +22,9 @@ func (c *commander) acceptEdits(r request) error {
 	built, edits, err := planner.BuildAccept(planner.Inputs{Migration: c.rec.live, Snapshot: c.eval.Snapshot, ClusterID: s.ClusterID}, s, found, c.deps.Blobs.Get)
 	if err != nil {
 		return refuse("no-plan", 3, "rejected: %v", err)
+	}
+	if v, _ := c.eval.Judgement.Verdict(gates.EditsSafe); v.Result == gates.Fail {
+		return refuse("gates", 3, "rejected: %s", humanize.Sentences(v.Evidence, v.ToDo))
 	}
 	if phases.Outdates(s, edits) {
 		if why := phases.WhyNotReplan(s, c.eval.Situation, len(c.run.busy) > 0); why != "" {
@@ -61,4 +65,16 @@ func endedPlans(migration string, s record.State, edits []record.Edit) (warnings
 		warnings = append(warnings, "This ends the plan "+s.Run.Plan.Called()+", which was built from the previous file. Its remaining steps need a new approval.")
 	}
 	return warnings
+}
+
+// judgeEdits checks the edited files again only after a change, because that parses every file.
+func (e *evaluator) judgeEdits() {
+	last := e.Edits
+	e.Edits = phases.Edits(e.rec.state, e.Snapshot, e.deps.Blobs.Get, last)
+	unchanged := maps.EqualFunc(last, e.Edits, func(a, b gates.Edit) bool { return a.After == b.After })
+	if !unchanged || e.editsSeq != e.rec.state.Seq {
+		in := e.Situation
+		in.Inventory = e.rec.inv
+		e.editRisks, e.editsSeq = phases.EditRisks(e.rec.state, in, e.deps.Blobs.Get, e.deps.NewFindings), e.rec.state.Seq
+	}
 }

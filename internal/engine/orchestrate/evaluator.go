@@ -38,6 +38,9 @@ type evaluator struct {
 	memo         planner.Memo
 	watch        *traffic.Watch
 
+	editRisks []gates.EditRisk
+	editsSeq  uint64 // the state.Seq for which editRisks were computed
+
 	partitionCount int // last known value
 }
 
@@ -84,7 +87,7 @@ func (e *evaluator) judge() {
 	now := e.deps.Now()
 	e.Ahead, e.Course = restartorder.Ahead{}, phases.CourseOf(e.rec.live, e.rec.state, e.Snapshot)
 	e.Course.Adoption = phases.AdoptionOf(e.rec.live, e.rec.state, e.Snapshot, &e.memo)
-	e.Edits = phases.Edits(e.rec.state, e.Snapshot, e.deps.Blobs.Get, e.Edits)
+	e.judgeEdits()
 	view := e.view(now)
 	j, memory := gates.Judge(e.memory, view, e.gateSets())
 	view.Memory = memory
@@ -109,6 +112,9 @@ func (e *evaluator) judge() {
 
 func (e *evaluator) gateSets() []gates.Set {
 	sets := phases.Sets(e.rec.state, e.Snapshot, e.rec.inv, e.Ahead, e.cfg.Gates, e.Traffic)
+	if len(e.editRisks) > 0 { // it holds only the acceptance
+		sets = append(sets, gates.Set{Key: phases.EditSet, Gates: []string{gates.EditsSafe}, Need: 1})
+	}
 	return append(sets, e.Course.Sets(e.rec.state, e.cfg.Gates.GoodPolls)...)
 }
 

@@ -118,5 +118,8 @@ func (m *Machine) ask() {
 	}
 	want := m.eval.want(commandWaits, m.cmds.goesBack())
 	want.TopicsSoon = want.TopicsSoon || m.cmds.awaitsRepair()
+	if m.rec.state.Blocked != nil || m.run.monitor.WantsErrors(m.eval.Snapshot.Begun) {
+		want.Errors = m.eval.involvedNodes()
+	}
 	m.poll.set(want, every, gap, m.cfg.Gates.PollInterval)
 }

@@ -18,6 +18,7 @@ import (
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
@@ -105,6 +106,8 @@ type Deps struct {
 	// what to type; empty of one that comes back. Who did not answer is left out; nil
 	// asks nobody.
 	StaysOff func(ctx context.Context, nodes []config.Node) map[int32]string
+	// NewFindings repeats preflight for edited files. It is nil for a simulated cluster.
+	NewFindings func(recorded, edited facts.Snapshot) []gates.EditRisk
 	// TryAgain is told of a retry, before anything is tried: what was refused a
 	// moment ago may go now. Nil is told nothing.
 	TryAgain func()

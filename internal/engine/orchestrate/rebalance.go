@@ -33,6 +33,7 @@ func (r *rebalancer) start(ctx context.Context) {
 	r.checked = snap.Begun
 	log, _ := snap.Log.Get()
 	partitions, _ := snap.Partitions().Get()
+	kept := gates.KeepLeaders(nil, &snap, x.rec.inv)
 	if log.Image.State != cluster.StateMigration || !slices.ContainsFunc(partitions, awaitsPreferredLeader) {
 		r.since = time.Time{}
 		return
@@ -43,7 +44,7 @@ func (r *rebalancer) start(ctx context.Context) {
 		return
 	}
 	r.launch(ctx, x.lockCheck(false), "the preferred leaders are not all elected yet; continuing later", func(ctx context.Context) error {
-		_, err := x.deps.Executor.Elect(ctx, execute.Task{Snapshot: snap})
+		_, err := x.deps.Executor.Elect(ctx, execute.Task{Snapshot: snap, NotPreferred: kept})
 		return err
 	})
 }
@@ -72,4 +73,9 @@ func (r *rebalancer) mayElect() bool {
 	serviceBusy := x.draining || len(x.busy) > 0 || x.decision.WarmUp > 0
 	controllerBusy := j.Sync.Running() || leavesKRaft(s)
 	return manages && !serviceBusy && !controllerBusy
+}
+
+// keptLeaders are the partitions that the elections of the running plan leave alone.
+func (e *evaluator) keptLeaders() []string {
+	return gates.KeepLeaders(e.rec.state.Run.NotPreferred, &e.Snapshot, e.rec.inv)
 }

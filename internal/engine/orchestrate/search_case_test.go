@@ -363,7 +363,7 @@ func (r *searchRun) complete() {
 		case time.Now().After(end):
 			r.c.Violate(simcluster.RuleProgress, "the step does not complete after the repair (%s): %s\n%s", st.RunStatus, st.Detail, notPassing(st))
 		case r.followGate(st):
-		case r.c.HasStaleQuota() && offersRestart(st):
+		case (r.c.HasStaleQuota() || raises(status.BrokerMetadataStale)(st)) && offersRestart(st):
 			r.followCommand(st, st.Commands()[0])
 		case st.RunStatus == status.Blocked && !st.Blocked.Automatic: // the others must end by themselves
 			_ = r.command(orchestrate.Command{Verb: orchestrate.Retry}) // a rejection shows as a lack of progress

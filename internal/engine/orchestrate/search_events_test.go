@@ -106,6 +106,7 @@ var generalEvents = []event{
 	}},
 	{name: "hold-deleted", class: otherEvent, apply: func(r *searchRun) bool { return r.c.EndHold() }},
 	{name: "quota-removed", class: otherEvent, apply: func(r *searchRun) bool { return r.c.RemoveLastQuota() }},
+	{name: "updates-dropped", class: otherEvent, apply: func(r *searchRun) bool { return r.c.DropBrokerUpdates() }},
 	{name: "topic-id-lost", class: otherEvent, apply: func(r *searchRun) bool {
 		r.delayRepair(2 * lastingTrouble)
 		r.toPlanEnd = r.step.Rule == plan.ZooKeeperCtlLast

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 )
 
@@ -40,4 +41,37 @@ func (e *evaluator) suspectLeaders() []int32 {
 		}
 	}
 	return ids
+}
+
+// maxErrorSources bounds the server logs that are searched for the cause of a problem.
+const maxErrorSources = 8
+
+// involvedNodes are those whose errors may explain a problem: the active controller, the open
+// step's nodes, and the nodes that are down or impaired.
+func (e *evaluator) involvedNodes() (ids []int32) {
+	if leader, known := e.Snapshot.Leader(e.rec.inv.Controllers).Get(); known {
+		ids = append(ids, leader.ID)
+	} else if e.rec.state.Phase != cluster.Initial || e.rec.state.Run != nil {
+		ids = cluster.IDs(e.rec.inv.Controllers)
+	}
+	if holder, _ := e.Snapshot.Holder.Get(); holder.Present {
+		ids = append(ids, holder.ID)
+	}
+	step, _ := e.rec.state.OpenStep()
+	ids = append(ids, step.Batch...)
+	for _, n := range e.rec.inv.Nodes() {
+		if running, _ := e.Snapshot.Running[n.ID].Get(); !e.Snapshot.API[n.ID].Known() && (running || n.Role == cluster.Broker || e.rec.state.Wrote[n.ID]) {
+			ids = append(ids, n.ID)
+		}
+	}
+	for _, i := range gates.Impairments(&e.Snapshot, e.rec.inv) {
+		ids = append(ids, i.Broker)
+	}
+	var unique []int32
+	for _, id := range slices.Concat(ids, e.suspectLeaders()) {
+		if len(unique) < maxErrorSources && !slices.Contains(unique, id) {
+			unique = append(unique, id)
+		}
+	}
+	return unique
 }

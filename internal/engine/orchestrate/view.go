@@ -16,7 +16,7 @@ func (e *evaluator) view(now time.Time) gates.View {
 		Soak: gates.Soak{Required: e.cfg.Soak(e.cfg.Drill.Phase), Elapsed: e.rec.clock.Elapsed, Running: e.rec.state.Soak != nil,
 			HasLeader: e.rec.clock.HasLeader, Leader: e.rec.clock.Leader, LeaderEpoch: e.rec.clock.LeaderEpoch, Incarnations: e.rec.clock.Incarnations}}
 	v.Rehearsals, v.Znodes = e.rec.state.Rehearsals, e.rec.state.ZnodeHistory()
-	v.Edits, v.ApprovalWaits = e.Edits, e.rec.state.UnusedApproval().Plan != ""
+	v.Edits, v.EditRisks, v.ApprovalWaits = e.Edits, e.editRisks, e.rec.state.UnusedApproval().Plan != ""
 	v.Unadopted = e.Course.Adoption != nil || e.rec.state.Adopting()
 	v.Soaking, v.Traffic, v.DisturbedUntil = e.rec.state.Soaking(), e.Traffic, e.watch.DisturbedUntil()
 	v.Shape, v.ShapeKnown = e.shape()
@@ -43,7 +43,7 @@ func (e *evaluator) view(now time.Time) gates.View {
 		step = *next.Step
 	}
 	v.Step = &gates.Step{ID: step.ID, Kind: e.rec.state.Run.Plan.Between(step).Kind, Batch: e.rec.state.Left(step.Batch), Mode: step.Mode, Opened: opened,
-		NotBefore: e.rec.state.Run.LastEffect, Impact: step.Impact, NotPreferred: e.rec.state.Run.NotPreferred, Installs: step.Installs(), Raises: step.Raises()}
+		NotBefore: e.rec.state.Run.LastEffect, Impact: step.Impact, MinISR: step.MinISR, NotPreferred: e.keptLeaders(), Installs: step.Installs(), Raises: step.Raises()}
 	v.Step.Earlier, v.Step.Later = e.rec.state.Rolled(step)
 	if opened {
 		v.Step.Baseline, v.Step.OpenedAt = e.rec.state.Run.Baseline, e.rec.state.Run.OpenedAt

@@ -120,7 +120,7 @@ func (e *evaluator) eagerNow(commandWaits bool) bool {
 func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 	w := observe.Want{Files: true, Meta: true, MinISR: true, Quorum: true, Topics: e.needsTopics(), Preflight: e.beforeProvisioning() || e.Course.Adoption != nil, Rest: !commandWaits}
 	w.WayBack = e.rec.state.Phase.Index() >= cluster.Load.Index() && e.rec.state.Phase != cluster.Finalize
-	w.CatchUp = e.rec.state.Run != nil
+	w.CatchUp, w.Probes = e.rec.state.Run != nil, true
 	w.Sessions = e.rec.state.Onward && !e.rec.state.Did(catalog.Retire)
 	// Once all controllers are stopped permanently, there is no leader. Waiting for one would only
 	// prolong the time without a controller.
@@ -144,7 +144,6 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		}
 		w.OldClients = step.Kind == plan.Watch
 		w.Console = e.unresponsiveNodes()
-		w.Scram = observe.ScramQuery{Brokers: step.Batch, Users: phases.ScramSample(step, e.Snapshot)}
 		w.Named = slices.Contains(step.Done, gates.Follows)
 		w.Headless = slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes}, step.Kind)
 	}
@@ -247,7 +246,7 @@ const consoleAfter = 20 * time.Second
 func (e *evaluator) unresponsiveNodes() []int32 {
 	var out []int32
 	for _, start := range e.rec.state.Starts() {
-		running, known := e.Snapshot.Running[*start.Node].Get()
+		running, known := e.Snapshot.Running[*start.Node].Fresh(e.rec.state.Run.Actions[start.ID].Ended).Get()
 		slow := e.deps.Now().Sub(e.rec.state.Run.Actions[start.ID].Ended) > consoleAfter && !e.Snapshot.API[*start.Node].Known()
 		if known && !running || slow {
 			out = append(out, *start.Node)

@@ -127,7 +127,7 @@ func (w *world) Round(context.Context, observe.Want) facts.Snapshot {
 	s := facts.Snapshot{Begun: now, ClusterID: known("abcDEFghiJKLmnoPQRstuA"), ZKEpoch: known(facts.ZKEpoch{Present: true, Value: 4}), Writable: known(true), Refused: known([]string{}),
 		Dynamic: known(map[string]map[string]*string{}), Driver: known(facts.Driver{Held: true}), Deleting: known([]string{}), Preflight: known(facts.Preflight{}), Reassigning: known([]facts.Reassignment{}), MinISR: known(map[string]int{"orders": 2}),
 		Ensemble: known([]facts.ZKMember{{Address: "zk", Serving: ptr(true)}}), Holder: known(facts.Holder{Present: true, ID: w.holder, Ephemeral: true}),
-		Migration: known(facts.MigrationZnode{Present: true}), Quorum: map[int32]facts.Fact[facts.Quorum]{}, API: map[int32]facts.Fact[facts.API]{},
+		Probes: map[int32]facts.Fact[facts.Probe]{}, Migration: known(facts.MigrationZnode{Present: true}), Quorum: map[int32]facts.Fact[facts.Quorum]{}, API: map[int32]facts.Fact[facts.API]{},
 		LogDirs: map[int32]facts.Fact[[]string]{}, Settings: map[int32]facts.Fact[[]facts.Setting]{}, Files: map[int32]facts.Fact[facts.File]{}, Running: map[int32]facts.Fact[bool]{}, Lines: map[int32]facts.Fact[facts.Lines]{}, Meta: map[int32]facts.Fact[[]facts.MetaProperties]{}}
 	image := kraftlog.Image{HasState: true, State: cluster.StatePreMigration, Features: map[string]int16{"metadata.version": 21},
 		Brokers: map[int32]kraftlog.Broker{}, Controllers: map[int32]kraftlog.Controller{}, Topics: map[string]kraftlog.Topic{}}
@@ -157,6 +157,7 @@ func (w *world) Round(context.Context, observe.Want) facts.Snapshot {
 		s.Settings[id] = known([]facts.Setting{{Name: "log.dirs", Value: "/data", Source: "static"}})
 		s.LogDirs[id] = known([]string{"/data"})
 		if !w.blind[id] {
+			s.Probes[id] = known(facts.Probe{})
 			s.API[id] = known(facts.API{UpdateMetadata: true, ZkMigrationReady: b.mode == cluster.ZKMigrating})
 		}
 		if b.mode == cluster.ZKMigrating {

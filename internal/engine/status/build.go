@@ -49,9 +49,10 @@ type Input struct {
 	Blobs         Blobs  // recorded file contents, which never change; may be nil
 	CanaryError   string // why the canary, which should run, could not be started
 
-	leader  facts.Fact[facts.LeaderView]
-	stopped []int32
-	held    bool // a pause or a hold keeps the open step from beginning, so its nodes should be up
+	leader      facts.Fact[facts.LeaderView]
+	stopped     []int32
+	impairments []gates.Impairment
+	held        bool // a pause or a hold keeps the open step from beginning, so its nodes should be up
 
 	lag *Problem // see lagging
 }
@@ -67,6 +68,7 @@ func (in *Input) prepare() {
 	in.Inventory, in.stopped = in.Config.Inventory(), in.State.Stopped()
 	in.held = in.Hold != nil || phases.Paused(in.State)
 	in.leader = in.Snapshot.Leader(in.Inventory.Controllers)
+	in.impairments = gates.Impairments(&in.Snapshot, in.Inventory)
 }
 
 // Build makes the read model; pure.

@@ -71,7 +71,12 @@ func (p Problem) aboutEdits(in *Input) Problem {
 			}
 		}
 	}
-	if p.needsOperator = len(harmlessEdits(in)) > 0; p.needsOperator && !phases.MustFinish(in.State) {
+	risky, _ := in.Judgement.Verdict(gates.EditsSafe)
+	if risky.Result == gates.Fail {
+		p.Cause, p.Gates = humanize.Sentences(risky.Summary, p.Cause), append(p.Gates, gates.EditsSafe)
+		p.then = []Remedy{{Action: risky.Action}}
+	}
+	if p.needsOperator = len(harmlessEdits(in)) > 0; p.needsOperator && !phases.MustFinish(in.State) && risky.Result != gates.Fail {
 		return p.running("If the change is intended, accept it with %s. Otherwise, restore the file. The migration waits until then.", nodePlanAct(in, "accept", "Review the edit", ""))
 	}
 	if keys := in.Edits[ids[0]].Endangering; len(keys) > 0 && !in.State.Finished {

@@ -198,74 +198,11 @@ func loggedFaults(in *Input) (text string, id int32) {
 	return text, id
 }
 
-// unknownFor is how long a gate may be unknown before that is news. Some gates read all of
-// ZooKeeper first, which takes minutes on a large cluster, and one waits for a rebalance.
-func unknownFor(gate string) time.Duration {
-	if slices.Contains([]string{gates.Preflight, gates.PreflightUse, gates.Parity, gates.StoresAgree, gates.CriticalApplications}, gate) {
-		return 10 * time.Minute
-	}
-	return 45 * time.Second
-}
-
-// unobserved is a fact that the migration has been waiting for in vain.
-func unobserved(in *Input, found []Problem) []Problem {
-	step, _ := in.State.OpenStep()
-	idle := in.State.Finished || in.Decision.Verb == phases.Ask
-	mayTakeLong := delayedBySync(in) || step.Kind == plan.SoakEnd || step.Untimed()
-	explained := slices.ContainsFunc(found, func(p Problem) bool { return p.causeID != "" && p.ID != FileEdited })
-	if idle || mayTakeLong || explained {
-		return nil
-	}
-	for _, v := range in.Judgement.Verdicts {
-		awaited := len(v.Blocks) > 0 && slices.ContainsFunc(v.Sets, func(key string) bool { return key != phases.WatchSet && key != phases.RevertSet })
-		unreadable := v.Result == gates.Unknown && v.WaitsFor == ""
-		overdue := unreadable && awaited && in.Now.Sub(polledSince(in, v)) >= unknownFor(v.Gate)
-		if overdue && !later(in, v) && !underWay(in, v) {
-			p := unknownGate(in, v.Verdict)
-			p.ID, p.causeID, p.Headline = "unobserved", "unobserved", "The migration is waiting for data that migrator cannot read."
-			return []Problem{p}
-		}
-	}
-	return nil
-}
-
-// polledSince leaves out a pause for the gates whose facts are read only for a step that can start.
-func polledSince(in *Input, v gates.Judged) time.Time {
-	switch {
-	case !slices.Contains([]string{gates.SettingsKnown, gates.OwnCommand, gates.TopicIDsStored}, v.Gate):
-		return v.Since
-	case phases.Paused(in.State):
-		return in.Now
-	default:
-		return phases.Latest(v.Since, in.State.UnpausedAt)
-	}
-}
-
-func unknownGate(in *Input, v gates.Verdict) Problem {
-	if v.Gate == gates.OwnCommand {
-		return Problem{Gates: []string{v.Gate}, Cause: v.Reason().Summary, Action: "Fix gates.command or the system that it queries, or remove it from migrations.yaml and reload the service."}
-	}
-	target := "the service that the cause names"
-	if len(v.Machines) > 0 {
-		target = humanize.Plural(len(v.Machines), "the host of ", "the hosts of ") + nodeList(*in, v.Machines)
-	} else if v.Unread != "" && v.Unread == in.Snapshot.CanaryStats.Source() {
-		target = "the topic " + in.Config.Canary.Topic
-	} else if s := &in.Snapshot; v.Unread != "" && slices.Contains([]string{s.ClusterID.Source(), s.Holder.Source(), s.Migration.Source(), s.Registered.Source()}, v.Unread) {
-		target = "ZooKeeper, where it reads " + sanitize.Line(v.Unread)
-	} else if v.Unread != "" && slices.Contains([]string{s.Metadata.Source(), s.MinISR.Source(), s.Reassigning.Source()}, v.Unread) {
-		target = "the brokers"
-	} else if v.Unread != "" {
-		target = "this source: " + sanitize.Line(v.Unread)
-	}
-	return Problem{Nodes: v.Machines, Gates: []string{v.Gate}, Cause: humanize.Sentences(v.Reason().Summary, canaryWrites(in)),
-		Action: "Check migrator's connection and permissions for " + target + ".", Command: gatesAct(in)}
-}
-
 // waitingFor is the cause of a wait that is no problem yet.
 func waitingFor(in Input) string {
 	for _, set := range in.Decision.Awaits {
 		if v, ok := in.Judgement.Holding(set); ok && v.Result == gates.Unknown {
-			return truncateReason(v.Reason().String()) + ". It keeps polling, and reports a problem after " + formatDuration(unknownFor(v.Gate))
+			return truncateReason(v.Reason().String()) + ". It keeps polling, and reports a problem after " + formatDuration(unknownFor(v.Verdict))
 		} else if ok {
 			return truncateReason(v.Reason().Summary)
 		}

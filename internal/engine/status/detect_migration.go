@@ -130,6 +130,9 @@ func (p Problem) aboutDifferences(in *Input) Problem {
 	} else if len(in.Monitor.resync.StaleQuotas) > 0 {
 		warning = ""
 	}
+	if len(in.Monitor.resync.Direct) > 0 {
+		warning += "Do not restart the active controller: a failover discards what only ZooKeeper has. "
+	}
 	if repair, offered := p.running(warning+"%s lists the differences.", compareAct(in)).offeringResync(in); offered {
 		return repair
 	}

@@ -1,6 +1,10 @@
 package status
 
-import "time"
+import (
+	"time"
+
+	"migrator/internal/kafka/facts"
+)
 
 // The problems that never become conditions. A failing gate has its own name as the ID.
 const (
@@ -30,6 +34,8 @@ type detector struct {
 	// delay is how long one and the same subject must be affected. On a busy cluster some
 	// partition is always being created, and that adds up to no outage.
 	delay time.Duration
+	// quotes is set if an error in a server log can be the cause.
+	quotes bool
 	// find returns the affected subjects. known is false when the facts are inconclusive.
 	find func(in *Input) (subjects []subject, known bool)
 	// early returns the subjects that are certain enough to be shown before an alert is sent.
@@ -47,22 +53,26 @@ func detectors() []detector {
 		{id: ClusterUnmanaged, title: "a time without a service", delay: unmanagedAfter, find: findUnmanaged, describe: describeUnmanaged},
 		{id: SafetyAlarm, title: "a broker without controllers", find: findOrphanedBrokers, describe: describeOrphanedBrokers},
 		{check: halfReverted},
-		{id: SectionInterrupted, title: "a delayed controller handover", find: findInterruptedHandover, describe: describeInterruptedHandover},
-		{id: QuorumUnavailable, title: quorumOutage, delay: raiseAfter, find: findQuorumOutage, early: lostMajority, describe: describeQuorumOutage},
+		{id: SectionInterrupted, quotes: true, title: "a delayed controller handover", find: findInterruptedHandover, describe: describeInterruptedHandover},
+		{id: QuorumUnavailable, quotes: true, title: quorumOutage, delay: raiseAfter, find: findQuorumOutage, early: lostMajority, describe: describeQuorumOutage},
 		{id: ZooKeeperUnavailable, title: "a ZooKeeper outage", delay: raiseAfter, find: findZooKeeperOutage, early: silentZooKeeper, describe: describeZooKeeperOutage},
-		{id: BrokersUnavailable, title: "a broker outage", delay: raiseAfter, find: findBrokerOutage, early: mostBrokersExited, describe: describeBrokerOutage},
-		{id: PartitionsOffline, title: "offline partitions", delay: raiseAfter, find: findOfflinePartitions, describe: describeOfflinePartitions},
-		{id: UnderMinISR, title: "partitions below min ISR", delay: raiseAfter, find: findUnderMinISR, describe: describeUnderMinISR},
-		{id: CanaryCannotWrite, title: "a write outage", find: findCanaryStall, early: waitingProducers, describe: describeCanaryStall},
-		{id: CanaryCannotWrite, title: "a canary failure", delay: raiseAfter, find: findCanaryStartFailure, describe: describeCanaryStartFailure},
-		{id: DualWriteStopped, title: "a stop of dual write", delay: raiseAfter, find: findDualWriteStall, describe: describeDualWriteStall},
+		{id: BrokersUnavailable, quotes: true, title: "a broker outage", delay: raiseAfter, find: findBrokerOutage, early: mostBrokersExited, describe: describeBrokerOutage},
+		outcomeDetector(BrokerCutOff, "a broker without a controller", facts.LacksController, describeCutOff),
+		outcomeDetector(BrokerMetadataStale, "outdated metadata on a broker", facts.LacksMetadata, describeStaleMetadata),
+		outcomeDetector(BrokerLoginsMissing, "missing logins on a broker", facts.LacksLogin, describeMissingLogins),
+		{id: PartitionsOffline, quotes: true, title: "offline partitions", delay: raiseAfter, find: findOfflinePartitions, describe: describeOfflinePartitions},
+		{id: UnderMinISR, quotes: true, title: "partitions below min ISR", delay: raiseAfter, find: findUnderMinISR, describe: describeUnderMinISR},
+		{id: CanaryCannotWrite, quotes: true, title: "a write outage", find: findCanaryStall, early: waitingProducers, describe: describeCanaryStall},
+		{id: CanaryCannotWrite, quotes: true, title: "a canary failure", delay: raiseAfter, find: findCanaryStartFailure, describe: describeCanaryStartFailure},
+		{id: DualWriteStopped, quotes: true, title: "a stop of dual write", delay: raiseAfter, find: findDualWriteStall, describe: describeDualWriteStall},
 		{id: MetadataDiverged, title: "diverged metadata", find: findDivergence, describe: describeDivergence},
 		{id: SafetyAlarm, title: "a safety alarm", find: findSafetyAlarms, describe: describeSafetyAlarms},
 		{check: furtherAlarms},
 		{check: missingVoters},
-		{id: NodeDown, title: "a node failure", delay: raiseAfter, find: findDownNodes, early: failedNodes, describe: describeDownNodes},
+		{id: NodeDown, quotes: true, title: "a node failure", delay: raiseAfter, find: findDownNodes, early: failedNodes, describe: describeDownNodes},
 		{id: ApplicationStopped, title: "a stopped application", find: findStoppedApplications, describe: describeStoppedApplications},
 		{id: FileEdited, title: "an edited file", delay: raiseAfter, find: findHarmlessEdits, early: harmlessEdits, describe: describeHarmlessEdits},
+		{id: ChangeDiscarded, title: "a discarded change", find: findDiscarded, describe: describeDiscarded},
 		{check: longSync},
 		{check: staleQuotas},
 		{id: SoakStalled, title: "a stalled soak", delay: 2 * time.Minute, find: findStalledSoak, early: pausedSoak, describe: describeStalledSoak},
@@ -70,8 +80,8 @@ func detectors() []detector {
 		{check: notReady},
 		{check: laggingBrokers},
 		{check: failingGates},
-		{check: unobserved},
-		{id: StepSlow, title: "a slow step", find: findSlowStep, early: slowRestart, describe: describeSlowStep},
+		{id: Unobserved, quotes: true, title: "a time without data", find: findUnobserved, early: overdueUnknowns, describe: describeUnobserved},
+		{id: StepSlow, quotes: true, title: "a slow step", find: findSlowStep, early: slowRestart, describe: describeSlowStep},
 		{id: ZooKeeperDown, title: "stopped ZooKeeper servers", delay: raiseAfter, find: findStoppedZooKeeper, describe: describeStoppedZooKeeper},
 		{id: MirrorBehind, title: "a lagging mirror", find: findMirrorBehind, describe: describeMirrorBehind},
 		{check: degradedZooKeeper},

@@ -27,9 +27,9 @@ func harmOf(in *Input, p Problem) harm {
 	switch {
 	case losesData(in, p):
 		return dataLoss
-	case p.ID == PartitionsOffline, p.ID == BrokersUnavailable && !onlyMigratorCutOff(in):
+	case p.ID == PartitionsOffline, p.ID == BrokerLoginsMissing, p.ID == BrokersUnavailable && !onlyMigratorCutOff(in):
 		return readsFail
-	case p.ID == UnderMinISR:
+	case p.ID == UnderMinISR, p.ID == BrokerMetadataStale:
 		return writesFail
 	case p.ID == CanaryCannotWrite:
 		return writesStall
@@ -53,7 +53,7 @@ func losesData(in *Input, p Problem) bool {
 
 func stopsController(in *Input, p Problem) bool {
 	switch p.ID {
-	case SectionInterrupted:
+	case SectionInterrupted, BrokerCutOff:
 		return true
 	case QuorumUnavailable:
 		return !quorumUnused(in)

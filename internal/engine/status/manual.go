@@ -7,11 +7,12 @@ import (
 )
 
 const (
-	outagesSection = "troubleshooting.md#outages-and-warnings"
-	blocksSection  = "troubleshooting.md#blocked-steps"
-	alarmsSection  = "troubleshooting.md#safety-alarms"
-	isrSection     = "troubleshooting.md#under-replicated-partitions-a-broker-does-not-rejoin-the-isr"
-	downSection    = "troubleshooting.md#a-node-is-down"
+	outagesSection  = "troubleshooting.md#outages-and-warnings"
+	blocksSection   = "troubleshooting.md#blocked-steps"
+	alarmsSection   = "troubleshooting.md#safety-alarms"
+	isrSection      = "troubleshooting.md#under-replicated-partitions-a-broker-does-not-rejoin-the-isr"
+	impairedSection = "troubleshooting.md#a-running-broker-lacks-metadata-logins-or-a-controller"
+	downSection     = "troubleshooting.md#a-node-is-down"
 )
 
 // sections has the remedies in the manual. The other problems link to their gate.
@@ -42,7 +43,11 @@ var sections = map[ConditionID]string{
 	diskEmpty:            "brokers.md#replace-a-disk",
 	"preflight":          "preflight.md",
 	"voters-missing":     "quorum-recover.md",
-	"unobserved":         "troubleshooting.md#the-migration-is-waiting-for-data-that-migrator-cannot-read",
+	BrokerCutOff:         impairedSection,
+	BrokerMetadataStale:  impairedSection,
+	BrokerLoginsMissing:  impairedSection,
+	ChangeDiscarded:      "troubleshooting.md#zookeeper-and-the-kraft-metadata-log-differ",
+	Unobserved:           "troubleshooting.md#the-migration-is-waiting-for-data-that-migrator-cannot-read",
 }
 
 func sectionOf(in *Input, p Problem) string {

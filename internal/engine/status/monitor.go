@@ -33,6 +33,7 @@ type Monitor struct {
 	// differences have lasted for divergedAfter.
 	differences []string
 	resync      gates.Resync
+	discarded   []string
 	// plannedUntil is the time of the last snapshot in which the canary was down as planned.
 	plannedUntil time.Time
 	// failed are the nodes that have raised node-down, and have not responded since.
@@ -54,7 +55,7 @@ func (m Monitor) Observe(in Input, memory gates.Memory) Monitor {
 	in.prepare()
 	at := in.Snapshot.Begun
 	next := Monitor{minISR: m.minISR, differences: memory.LastingDifferences(divergedAfter), plannedUntil: m.plannedUntil}
-	next.resync = memory.Resync(in.Snapshot, in.State.Accepted)
+	next.resync, next.discarded = memory.Resync(in.Snapshot, in.State.Accepted), memory.Discarded()
 	if canaryDownAsPlanned(&in) {
 		next.plannedUntil = at
 	}
@@ -64,6 +65,7 @@ func (m Monitor) Observe(in Input, memory gates.Memory) Monitor {
 	next.failed = slices.DeleteFunc(m.failedNodes(in.State), func(id int32) bool { return !silent(&in, id) || givenUp(&in, id) })
 	next.drill = m.drill.observe(&in)
 	in.Monitor = next
+	in.Monitor.tracks = m.tracks // a detector sees the others as of the last snapshot
 	for i, d := range detectors() {
 		t := m.track(i)
 		if d.find != nil {
@@ -230,6 +232,23 @@ func (m Monitor) Raised(id ConditionID) (Raised, bool) {
 		}
 	}
 	return Raised{}, false
+}
+
+// lasting reports whether a matching detector has found one subject for longer than a failed poll takes.
+func (m Monitor) lasting(now time.Time, match func(detector) bool) bool {
+	for i, d := range detectors() {
+		if t := m.track(i); len(t.since) > 0 && match(d) {
+			if since := slices.MinFunc(slices.Collect(maps.Values(t.since)), time.Time.Compare); t.active != nil || t.known && now.Sub(since) >= noticeAfter {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// WantsErrors reports whether the server logs may explain a problem.
+func (m Monitor) WantsErrors(now time.Time) bool {
+	return m.lasting(now, func(d detector) bool { return d.quotes })
 }
 
 // Knows reports whether the last snapshot had the facts needed to evaluate a condition.

@@ -44,6 +44,7 @@ type Problem struct {
 	causeID       string // its ID in story.causes, if it is listed there
 	needsOperator bool   // waiting does not end it
 	harm          harm
+	quotes        bool // see detector
 	ofEdits       bool // its nodes have edited files, and may be healthy
 
 	// A detector sets Action and Command to the first action, and then to the later ones. detect
@@ -73,11 +74,13 @@ func detect(in *Input) []Problem {
 		if d.check != nil {
 			found = append(found, d.check(in, found)...)
 		} else if p, ok := in.Monitor.track(i).problem(in, d); ok {
+			p.quotes = d.quotes
 			found = append(found, p)
 		}
 	}
 	for i := range found {
 		p := &found[i]
+		p.Cause = withKafkasError(in, *p)
 		p.Severity, p.Nodes = cmp.Or(p.Severity, SeverityNone), sampleIDs(p.Nodes)
 		// There is room for an error that ends with its remedy, and for the place that it names.
 		p.Cause = sanitize.Brief(p.Cause, sanitize.MaxCauseBytes+sanitize.MaxLineBytes)
@@ -177,8 +180,8 @@ func explains(in *Input, cause, effect Problem) bool {
 	case zooKeeperDegraded:
 		return cause.ID == ZooKeeperUnavailable || sameGate
 	default:
-		blindedByOutage := effect.ID == "unobserved" && cause.rank == outage
-		related := sameGate || cause.Recovering || blindedByOutage
+		blinded := effect.ID == Unobserved && (cause.rank == outage || cause.causeID != "" && cause.ID != FileEdited)
+		related := sameGate || cause.Recovering || blinded
 		return effect.rank == holding && related
 	}
 }

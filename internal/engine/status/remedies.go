@@ -120,8 +120,10 @@ func (p Problem) precedes(in *Input, r Remedy) bool {
 
 func (p Problem) forbidsStops(in *Input) bool {
 	switch p.ID {
-	case QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR, CanaryCannotWrite, NodeDown, diskEmpty, MetadataSync, MetadataMigration:
+	case QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR, CanaryCannotWrite, NodeDown, diskEmpty, MetadataSync, MetadataMigration, BrokerCutOff:
 		return true
+	case MetadataDiverged: // a failover would discard them
+		return len(in.Monitor.resync.Direct) > 0
 	default:
 		return p.fails(in, gates.FilesOurs, gates.FlagGuard, gates.SomeoneActs, gates.OldKinds, gates.NoControllerFault, gates.QuorumFormed, gates.TopicIDsStored, gates.ScramReplay)
 	}

@@ -92,3 +92,14 @@ func staleQuotas(in *Input, _ []Problem) []Problem {
 	}
 	return []Problem{p}
 }
+
+func findDiscarded(in *Input) ([]subject, bool) {
+	writing, known := dualWriting(in)
+	return clusterIf(writing && len(in.Monitor.discarded) > 0), known
+}
+
+func describeDiscarded(in *Input, _ []subject) Problem {
+	return Problem{rank: urgent, Headline: "A controller failover has discarded a change that only ZooKeeper had.",
+		Cause:  "the difference was: " + humanize.Sample([]string{truncateReason(in.Monitor.discarded[0])}, len(in.Monitor.discarded)),
+		Action: "If the change is wanted, repeat it through the brokers. Otherwise, this warning ends after an hour."}
+}

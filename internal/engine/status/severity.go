@@ -41,19 +41,25 @@ const (
 	MirrorBehind         ConditionID = "mirror-behind"
 	ApplicationStopped   ConditionID = "application-stopped"
 	ServiceDown          ConditionID = "service-down"
+	BrokerCutOff         ConditionID = "broker-cut-off"
+	BrokerMetadataStale  ConditionID = "broker-metadata-stale"
+	BrokerLoginsMissing  ConditionID = "broker-logins-missing"
+	ChangeDiscarded      ConditionID = "change-discarded"
+	Unobserved           ConditionID = "unobserved"
 )
 
 // ConditionIDs lists them in the order in which a status reports them: critical before
 // warning, and a cause before its effects.
 func ConditionIDs() []ConditionID {
-	return []ConditionID{MigrationBroken, ClusterUnmanaged, SectionInterrupted, QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR,
-		CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm, NodeDown, ApplicationStopped, FileEdited, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind, ServiceDown}
+	return []ConditionID{MigrationBroken, ClusterUnmanaged, SectionInterrupted, QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable,
+		BrokerCutOff, BrokerMetadataStale, BrokerLoginsMissing, PartitionsOffline, UnderMinISR, CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm,
+		NodeDown, ApplicationStopped, FileEdited, ChangeDiscarded, ZooKeeperDown, Unobserved, StepSlow, SoakStalled, MirrorBehind, ServiceDown}
 }
 
 // Severity is fixed for each kind of condition.
 func (id ConditionID) Severity() Severity {
 	switch id {
-	case NodeDown, ApplicationStopped, FileEdited, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind, ServiceDown:
+	case NodeDown, ApplicationStopped, FileEdited, ChangeDiscarded, Unobserved, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind, ServiceDown:
 		return SeverityWarning
 	default:
 		return SeverityCritical

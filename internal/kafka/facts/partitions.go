@@ -51,3 +51,14 @@ func (l Log) Partitions() []Partition {
 	}
 	return out
 }
+
+// MinISRDuring returns a topic's min.insync.replicas during a rolling restart. fromFiles is the
+// highest value that a broker then has from its properties file, or 0 if no file changes it.
+func (s *Snapshot) MinISRDuring(topic string, fromFiles int) (need int, known bool) {
+	effective, _ := s.MinISR.Get()
+	need, known = effective[topic]
+	if s.MinISRFromFile[topic] {
+		need = max(need, fromFiles)
+	}
+	return need, known
+}

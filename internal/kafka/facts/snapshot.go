@@ -44,11 +44,13 @@ type Snapshot struct {
 	Log    Fact[Log]           // the metadata log, read from the active controller
 
 	// Data plane, through brokers.
-	Metadata    Fact[Metadata]
-	MinISR      Fact[map[string]int] // effective min.insync.replicas by topic
-	Preflight   Fact[Preflight]      // what the findings say; only where wanted
-	Reassigning Fact[[]Reassignment]
-	CatchUp     Fact[CatchUp] // only where wanted, and while a live broker is out of an ISR
+	Metadata Fact[Metadata]
+	MinISR   Fact[map[string]int] // effective min.insync.replicas by topic
+	// MinISRFromFile are the topics that take that value from the brokers' properties files.
+	MinISRFromFile map[string]bool `json:"-"`
+	Preflight      Fact[Preflight] // what the findings say; only where wanted
+	Reassigning    Fact[[]Reassignment]
+	CatchUp        Fact[CatchUp] // only where wanted, and while a live broker is out of an ISR
 	// Named is whom each live broker takes for the controller, asked several times in a row.
 	Named       map[int32]Fact[[]int32]
 	CanaryStats Fact[Canary]
@@ -58,8 +60,9 @@ type Snapshot struct {
 	Settings map[int32]Fact[[]Setting]
 	// LogDirs are the log directories that a broker uses; only with Settings.
 	LogDirs map[int32]Fact[[]string]
-	// Scram are the credentials that a broker has loaded; only where wanted.
-	Scram map[int32]Fact[ScramUsers]
+	// Probes cover the brokers that respond. Scram is the raw answer of those in KRaft mode.
+	Probes map[int32]Fact[Probe]
+	Scram  map[int32]Fact[ScramUsers]
 
 	// Logins is whether each controller can log in to ZooKeeper and the brokers; only where wanted.
 	Logins Fact[map[int32]LoginCheck]
@@ -75,6 +78,7 @@ type Snapshot struct {
 	Running map[int32]Fact[bool]
 	Lines   map[int32]Fact[Lines]
 	Meta    map[int32]Fact[[]MetaProperties]
+	Errors  map[int32]Fact[[]LoggedError] // oldest first; only where wanted
 
 	partitions *Fact[[]Partition] // see Partitions
 }
@@ -340,7 +344,9 @@ type Canary struct {
 	Client
 	Stall   time.Duration
 	LastAck time.Time
-	Denied  bool `json:"-"` // writes fail with an authorization error
+	// LastError is that of the newest failed request.
+	LastError LoggedError `json:"-"`
+	Denied    bool        `json:"-"` // writes fail with an authorization error
 	// What it waits for now, and waited for: of those that ended the ones that no later
 	// one was as long as, longest first.
 	MetadataStall        time.Duration `json:"-"`

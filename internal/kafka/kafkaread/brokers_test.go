@@ -152,7 +152,7 @@ func TestMinISRIsTheEffectiveValue(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, err := openBrokers(t, c.ListenAddrs()...).MinISR(withTimeout(t), []string{"plain", "strict", "gone"})
-	if diff := cmp.Diff(map[string]int{"plain": 1, "strict": 2}, got); err != nil || diff != "" {
+	if diff := cmp.Diff(map[string]TopicMinISR{"plain": {1, true}, "strict": {2, false}}, got); err != nil || diff != "" {
 		t.Error(err, diff)
 	}
 }

@@ -16,12 +16,19 @@ import (
 // topicsPerQuestion keeps single answers small.
 const topicsPerQuestion = 1000
 
+// TopicMinISR is the effective min.insync.replicas of a topic.
+type TopicMinISR struct {
+	Replicas int
+	// FromFile is set if no dynamic config overrides the broker's properties file.
+	FromFile bool
+}
+
 // MinISR gives the effective min.insync.replicas of each topic, defaults of
 // the answering broker included. A topic that is gone by then is left out.
-func (b *Brokers) MinISR(ctx context.Context, topics []string) (map[string]int, error) {
-	out := make(map[string]int, len(topics))
+func (b *Brokers) MinISR(ctx context.Context, topics []string) (map[string]TopicMinISR, error) {
+	out := make(map[string]TopicMinISR, len(topics))
 	for part := range slices.Chunk(topics, topicsPerQuestion) {
-		found, err := first(ctx, b, func(ctx context.Context, n *node) (map[string]int, error) {
+		found, err := first(ctx, b, func(ctx context.Context, n *node) (map[string]TopicMinISR, error) {
 			return n.minISR(ctx, part)
 		})
 		if err != nil {
@@ -34,7 +41,7 @@ func (b *Brokers) MinISR(ctx context.Context, topics []string) (map[string]int, 
 	return out, nil
 }
 
-func (n *node) minISR(ctx context.Context, topics []string) (map[string]int, error) {
+func (n *node) minISR(ctx context.Context, topics []string) (map[string]TopicMinISR, error) {
 	req := kmsg.NewPtrDescribeConfigsRequest()
 	for _, topic := range topics {
 		resource := kmsg.NewDescribeConfigsRequestResource()
@@ -46,7 +53,7 @@ func (n *node) minISR(ctx context.Context, topics []string) (map[string]int, err
 	if err != nil {
 		return nil, err
 	}
-	out := make(map[string]int, len(resp.Resources))
+	out := make(map[string]TopicMinISR, len(resp.Resources))
 	for _, resource := range resp.Resources {
 		value, err := minISROf(resource)
 		if errors.Is(err, kerr.UnknownTopicOrPartition) {
@@ -60,9 +67,9 @@ func (n *node) minISR(ctx context.Context, topics []string) (map[string]int, err
 	return out, nil
 }
 
-func minISROf(resource kmsg.DescribeConfigsResponseResource) (int, error) {
+func minISROf(resource kmsg.DescribeConfigsResponseResource) (TopicMinISR, error) {
 	if err := codeErr(resource.ErrorCode); err != nil {
-		return 0, err
+		return TopicMinISR{}, err
 	}
 	for _, config := range resource.Configs {
 		if config.Name != "min.insync.replicas" || config.Value == nil {
@@ -70,11 +77,11 @@ func minISROf(resource kmsg.DescribeConfigsResponseResource) (int, error) {
 		}
 		value, err := strconv.Atoi(*config.Value)
 		if err != nil {
-			return 0, fmt.Errorf("min.insync.replicas: %w", err)
+			return TopicMinISR{}, fmt.Errorf("min.insync.replicas: %w", err)
 		}
-		return value, nil
+		return TopicMinISR{value, config.Source == kmsg.ConfigSourceStaticBrokerConfig || config.Source == kmsg.ConfigSourceDefaultConfig}, nil
 	}
-	return 0, errors.New("the response has no min.insync.replicas")
+	return TopicMinISR{}, errors.New("the response has no min.insync.replicas")
 }
 
 // Reassignments lists the moves that run. Only a controller knows: in ZooKeeper

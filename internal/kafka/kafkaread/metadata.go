@@ -74,7 +74,7 @@ func (b *Brokers) AbsentAt(ctx context.Context, host string, port int, topics []
 
 func metadataByName(topics []string) *kmsg.MetadataRequest {
 	req := kmsg.NewPtrMetadataRequest()
-	req.AllowAutoTopicCreation = false
+	req.AllowAutoTopicCreation, req.Topics = false, []kmsg.MetadataRequestTopic{} // nil would mean all topics
 	for _, name := range topics {
 		topic := kmsg.NewMetadataRequestTopic()
 		topic.Topic = kmsg.StringPtr(name)

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -127,5 +128,21 @@ func (i Image) Settings() Settings {
 	if len(i.BrokerDefaults) > 0 {
 		out[Entity{BrokerConfig, Default}] = i.BrokerDefaults
 	}
+	return out
+}
+
+// MaxStringBytes is the longest string that Kafka can write to a metadata record.
+const MaxStringBytes = math.MaxInt16
+
+// Oversized describes each entity with a name, key or value that may not fit into a metadata record.
+func (s Settings) Oversized() (out []string) {
+	for of, settings := range s {
+		for key, value := range settings {
+			if size := max(len(of.Name), len(key), len(value)); size > MaxStringBytes {
+				out = append(out, fmt.Sprintf("%s %.100s: %.100s has %d bytes", of.Kind, of.Name, key, size))
+			}
+		}
+	}
+	slices.Sort(out)
 	return out
 }

@@ -72,7 +72,7 @@ func (a Audit) Look(s facts.Snapshot, since time.Time, canary string) (Audit, bo
 		next.ToDo = "Make them readable. The parity gate cannot pass without them."
 	}
 	if confirmed := next.streaks.texts(func(s streak) bool { return s.confirmed }); len(confirmed) > 0 {
-		next.Differences, next.ToDo = confirmed, parityToDo("").String()
+		next.Differences, next.ToDo = confirmed, next.streaks.advice("", lg.Image).String()
 		return next, true
 	}
 	behind := found.pendingUpTo(next.head)

@@ -16,7 +16,7 @@ import (
 func parityToDo(migration string) advice {
 	return advice{"While ZooKeeper and the KRaft metadata log differ, a revert would lose the changes that are missing in ZooKeeper.",
 		"Compare the named entities on both sides. " +
-			"The metadata log is authoritative: manual changes in ZooKeeper are lost, so make changes with Kafka's tools. " +
+			"If a tool has changed ZooKeeper directly, first repeat that change through the brokers, because a failover undoes it. " +
 			"If dual write is working, restart the active controller with " + cmdline.For(migration, "migrator node restart --node ID").Code() + ": its successor compares everything (KAFKA-15010) and writes the missing changes to ZooKeeper. " +
 			"To tolerate a difference in a config, credential or ACL, override the gate: " + cmdline.For(migration, "migrator gate override --gate parity --reason TEXT").Code() + "."}
 }
@@ -184,7 +184,8 @@ func (c Comparison) settingDifferences(of kraftlog.Entity, before Comparison) []
 		case !inZK.ok:
 			says = valued(inLog.value) + " is only in the metadata log"
 		}
-		out = append(out, difference{id: differenceID{kraftlog.Subject{Entity: of}, key}, inZK: fmt.Sprint(inZK), setting: true, onlyInLog: !inZK.ok,
+		logMoved := before.log != nil && saying(before.zk, of, key) == inZK && saying(before.log, of, key) == inZK
+		out = append(out, difference{logMoved: logMoved, id: differenceID{kraftlog.Subject{Entity: of}, key}, inZK: fmt.Sprint(inZK), setting: true, onlyInLog: !inZK.ok,
 			text: fmt.Sprintf("%s %s: %s%s", of.Kind, sanitize.Line(of.Name), sanitize.Line(key), says)})
 	}
 	return out

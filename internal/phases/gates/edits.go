@@ -17,3 +17,27 @@ func acceptEdits(migration string) advice {
 
 // Alarming reports a failure that is more than an edit which waits to be accepted.
 func (v Verdict) Alarming() bool { return v.Result == Fail && !v.Harmless }
+
+// EditsSafe holds the acceptance of edits. An override is for nodes that were restarted by hand.
+const EditsSafe = "edits-safe"
+
+// EditRisk is harm that the edited files would do when they take effect.
+type EditRisk struct{ Subject, Text, Fix string }
+
+var editsSafeGate = served(availability(EditsSafe, "MIG170", "The edited files add no blocking finding, and keep the logins between nodes working.",
+	"An edited properties file would harm the cluster.", judgeEditsSafe))
+
+func judgeEditsSafe(l *look) {
+	l.todo = advice{action: "Correct the edit before you accept it."}
+	for i, risk := range l.v.EditRisks {
+		if l.bad(risk.Subject, "%s", risk.Text); i == 0 {
+			l.todo.action += " " + risk.Fix
+		}
+	}
+	l.todo.action += " If the edit is known to be safe, run " + cmdline.For(l.migration(), "migrator gate override --gate %v --reason TEXT", EditsSafe).Code() + "."
+	for _, id := range keys(l.v.Edits) {
+		if _, read := use(l, "an edited properties file", l.v.Snapshot.Files[id]); read {
+			l.pass("the edited files pass the checks of preflight")
+		}
+	}
+}

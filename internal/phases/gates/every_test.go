@@ -26,7 +26,7 @@ func healthy() map[string][]View {
 		NoOtherDown: at(rolling), QuorumHeadroom: at(rolling), ISRWithout: at(rolling), ISRFull: at(rolling), NoReassign: at(rolling), BatchFile: at(rolling), SettingsKnown: at(described), OwnCommand: at(rolling), ClientsServed: at(rolling),
 		Running: at(rolling), Restarted: at(rolling), ModeReached: at(rolling), CaughtUp: at(rolling), ISRAsBefore: at(rolling), Elections: at(rolling), NoFatal: at(rolling), NoControllerFault: at(rolling), ScramLoaded: at(withScram), ScramReplay: at(rolling), PreferredLed: at(rolling), SettingsPlanned: at(described), SettingsInForce: at(described), SameIdentity: at(described),
 		Applications: at(rolling), CriticalApplications: at(rolling), NoZKCommits: at(rolling),
-		TopicIDsStored: at(loaded), ControllerLogins: at(loggedIn),
+		TopicIDsStored: at(loaded), ControllerLogins: at(loggedIn), MetadataFits: at(loaded), BrokersHealthy: at(withScram), EditsSafe: at(edited),
 		AllKRaft: at(dualWriting), IDsEmpty: at(dualWriting), FlagOn: at(dualWriting), Ensemble: at(dualWriting), EnsembleWhole: at(dualWriting), NoOffline: at(dualWriting),
 		CanaryHealthy: at(dualWriting), SameLeader: at(dualWriting), BrokersSteady: at(dualWriting), ISRWhole: at(dualWriting),
 		Rehearsed: at(loaded), SoakWhole: at(dualWriting), DrillPassed: at(dualWriting), WayBack: at(dualWriting),
@@ -140,4 +140,10 @@ func TestEveryGateHasARemedyForTheManual(t *testing.T) {
 			t.Errorf("%s: %q", g.Name, text)
 		}
 	}
+}
+
+func edited(now time.Time) View {
+	v := loaded(now)
+	v.Edits = map[int32]Edit{1: {Harmless: true}}
+	return v
 }

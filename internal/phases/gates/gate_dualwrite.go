@@ -111,7 +111,7 @@ func judgeMigrationStill(l *look) {
 		l.pass("/migration is empty")
 	case still >= migrationStill:
 		l.pass("/migration has been unchanged at version %d for %s", z.version, humanize.Duration(still))
-	case z.changed:
+	case z.changed && (z.finalized.IsZero() || z.since.Sub(z.finalized) > migrationStill): // the last dual write is seen with the end
 		l.bad("", "/migration changed to version %d %s ago", z.version, humanize.Duration(still))
 	default:
 		l.unsure("/migration has been unchanged for %s of the required %s", humanize.Duration(still), humanize.Duration(migrationStill))

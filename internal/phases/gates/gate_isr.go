@@ -32,16 +32,15 @@ func judgeISRWithout(l *look) {
 	if !ok {
 		return
 	}
-	minISR := map[string]int{}
 	if len(hosted) > 0 {
-		if minISR, ok = useAged(l, "effective min.insync.replicas", l.v.Snapshot.MinISR, minISRRule(l.v)); !ok {
+		if _, ok = useAged(l, "effective min.insync.replicas", l.v.Snapshot.MinISR, minISRRule(l.v)); !ok {
 			return
 		}
 	}
 	announced := 0
 	for _, hosting := range hosted {
 		p := *hosting
-		need, known := minISR[p.Topic]
+		need, known := l.v.Snapshot.MinISRDuring(p.Topic, l.v.Step.MinISR)
 		if !known {
 			l.unsure("effective min.insync.replicas of topic %s", sanitize.Line(p.Topic))
 			continue

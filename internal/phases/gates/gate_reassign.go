@@ -48,8 +48,8 @@ func (l *look) checkTarget(p *facts.Partition) {
 	if left == len(target) {
 		return
 	}
-	minISR, ok := useAged(l, "effective min.insync.replicas", l.v.Snapshot.MinISR, minISRRule(l.v))
-	need, known := minISR[p.Topic]
+	_, ok := useAged(l, "effective min.insync.replicas", l.v.Snapshot.MinISR, minISRRule(l.v))
+	need, known := l.v.Snapshot.MinISRDuring(p.Topic, l.v.Step.MinISR)
 	switch name := partitionName(p.Topic, p.Partition); {
 	case !ok:
 	case !known:

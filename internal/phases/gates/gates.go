@@ -152,6 +152,7 @@ type Step struct {
 	ReleasedAt time.Time // when it last tried that
 	Baseline   Baseline
 	Impact     []string // partitions accepted by digest as unavailable meanwhile
+	MinISR     int      // see plan.Step
 	Earlier    []int32  // nodes that the plan has restarted
 	Later      []int32  // nodes that it restarts after this step
 	// NotPreferred are partitions ("topic-partition") that had another leader than
@@ -179,6 +180,7 @@ type View struct {
 	// Unadopted is set until the plan adopt has corrected the configs of a manual migration.
 	Unadopted bool
 	Edits     map[int32]Edit
+	EditRisks []EditRisk
 	Snapshot  facts.Snapshot
 	Settings  Settings
 	Phase     cluster.Phase // recorded

@@ -1,6 +1,7 @@
 package gates
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -47,6 +48,7 @@ type znodeMemory struct {
 	had     time.Time // when that first reading had ended, at the latest
 	// highWatermark of the metadata log as since began.
 	highWatermark *int64
+	finalized     time.Time // the first reading after the end of the migration
 	idle          time.Time // the last reading at which the log had not grown beyond it
 }
 
@@ -96,6 +98,9 @@ func (z znodeMemory) observe(v *View) znodeMemory {
 		next.idle = z.idle
 	default:
 		next.changed = true
+	}
+	if next.finalized = z.finalized; v.Snapshot.Ended() {
+		next.finalized = cmp.Or(z.finalized, next.last)
 	}
 	if leader, ok := freshLeader(v).Get(); ok && (next.highWatermark == nil || *next.highWatermark == leader.HighWatermark) {
 		next.highWatermark, next.idle = &leader.HighWatermark, next.last

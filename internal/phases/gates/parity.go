@@ -23,9 +23,11 @@ const parityLook = time.Second
 // log. A scan is compared once, with the log of its own round: compared again
 // later, everything written since would look like a difference.
 type parityMemory struct {
-	scan    time.Time // begun of the compared scan; zero: none yet
-	last    Comparison
-	streaks streaks
+	scan      time.Time // begun of the compared scan; zero: none yet
+	last      Comparison
+	streaks   streaks
+	direct    streaks // those that a failover discards
+	discarded []discardedChange
 	// oldest is the offset of the oldest pending change, and since which scan it has been that.
 	oldest      int64
 	oldestSince time.Time
@@ -42,6 +44,7 @@ func (p parityMemory) observe(v *View) parityMemory {
 	found := Compare(zk, lg.Image, deleting, v.Settings.CanaryTopic, p.last)
 	found.epoch = lg.Epoch
 	next := parityMemory{scan: scan.Begun(), last: found, streaks: p.streaks.next(found, scan.Begun(), v.Accepted)}
+	next.direct, next.discarded = next.streaks.direct(lg.Image), p.withDiscarded(next, lg)
 	if len(found.Pending) > 0 {
 		next.oldest = slices.MinFunc(found.Pending, func(a, b Pending) int { return cmp.Compare(a.Offset, b.Offset) }).Offset
 		if next.oldestSince = scan.Begun(); len(p.last.Pending) > 0 && next.oldest <= p.oldest {
@@ -69,7 +72,7 @@ func judgeParity(l *look) {
 	s := l.v.Snapshot
 	zk, okZK := useAged(l, "topics in ZooKeeper", s.ZKTopics, topicsRule(l.v))
 	_, okDel := use(l, "/admin/delete_topics", s.Deleting)
-	_, okLog := use(l, "metadata log", s.Log)
+	lg, okLog := use(l, "metadata log", s.Log)
 	if okZK {
 		l.knowsSettings(zk)
 	}
@@ -81,6 +84,7 @@ func judgeParity(l *look) {
 		return
 	}
 	p := l.v.Memory.parity
+	l.todo = p.streaks.advice(l.migration(), lg.Image)
 	// A revert clears stale quotas, and finalize leaves ZooKeeper. Their repair is not worth an approval or its window.
 	if l.v.Revert || l.v.Plan == cluster.Finalize || l.v.ApprovalWaits {
 		p.streaks = slices.DeleteFunc(slices.Clone(p.streaks), func(s streak) bool { return s.staleQuota != "" })

@@ -21,6 +21,7 @@ type streak struct {
 	head       int64     // of the metadata log at the first scan
 	epoch      int32     // of the active controller at the first scan
 	unexcused  time.Time // the first scan at which no change was in flight
+	logAhead   bool      // it began with a change in the metadata log
 	scans      int
 	texts      []string // the first stalledValues different ones
 	// suspect means that dual write has passed head, so the value in ZooKeeper is overdue.
@@ -43,7 +44,7 @@ func (old streaks) next(c Comparison, scan time.Time, overrides []Acceptance) st
 		stalled := s.inZK == d.inZK || s.text == d.text && !d.pending
 		// An override covers the accepted values only. A new value gets the usual time to arrive.
 		if !ok || !stalled || s.text != d.text && s.acceptedBy(overrides) {
-			s = streak{since: scan, head: c.head, epoch: c.epoch}
+			s = streak{since: scan, head: c.head, epoch: c.epoch, logAhead: d.logMoved}
 		}
 		out = append(out, s.extended(d, scan, c.reached))
 	}

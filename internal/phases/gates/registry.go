@@ -96,11 +96,11 @@ var table = []gate{
 	brokersZKGate, holderBrokerGate, noMigrationGate, sameIBPGate, foldersFreeGate, controllersOffGate, preflightGate, preflightUseGate,
 	nothingDeletingGate, noRevivedTopicGate,
 
-	quorumFormedGate, controllersRegGate, metadataVersionGate, preMigrationGate, migrationFreshGate, controllerLoginsGate, topicIDsStoredGate,
+	quorumFormedGate, controllersRegGate, metadataVersionGate, preMigrationGate, migrationFreshGate, controllerLoginsGate, topicIDsStoredGate, metadataFitsGate,
 
 	brokersRegisteredGate, othersReadyGate, stateMigrationGate, holderKRaftGate, dualWriteGate, metadataWriteGate, parityGate,
 
-	noOtherDownGate, quorumHeadroomGate, isrWithoutGate, isrFullGate, noReassignGate, batchFileGate, settingsKnownGate, ownCommandGate, clientsServedGate, scramReplayGate,
+	noOtherDownGate, quorumHeadroomGate, isrWithoutGate, isrFullGate, noReassignGate, batchFileGate, settingsKnownGate, ownCommandGate, clientsServedGate, scramReplayGate, brokersHealthyGate, editsSafeGate,
 
 	runningGate, restartedGate, modeReachedGate, caughtUpGate, isrAsBeforeGate, electionsGate, noFatalGate, noControllerFaultGate, scramLoadedGate, settingsPlannedGate,
 	settingsInForceGate, sameIdentityGate, preferredLedGate,

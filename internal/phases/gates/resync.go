@@ -2,6 +2,7 @@ package gates
 
 import (
 	"slices"
+	"time"
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -17,6 +18,8 @@ type Resync struct {
 	// Repairs is false if the sync could discard a change that was made only in ZooKeeper, or if a
 	// sync has run since the differences were found.
 	Repairs bool
+	// Direct are the differences that may have been written directly to ZooKeeper. The sync discards them.
+	Direct []string
 }
 
 // Resync ignores the differences that an operator has accepted.
@@ -25,18 +28,70 @@ func (m Memory) Resync(snap facts.Snapshot, overrides []Acceptance) (out Resync)
 	if len(open) == 0 {
 		return out
 	}
-	quotas := slices.DeleteFunc(slices.Clone(open), func(s streak) bool { return s.staleQuota == "" })
-	if len(quotas) == len(open) {
-		out.StaleQuotas = quotas.texts(func(streak) bool { return true })
+	if !slices.ContainsFunc(open, func(s streak) bool { return s.staleQuota == "" }) {
+		out.StaleQuotas = open.texts(func(streak) bool { return true })
 	}
 	log, known := snap.Log.Get()
-	skipped := changedWith(quotas, log.Image.Recent.List)
-	mayBeManual := func(s streak) bool {
-		return !s.onlyInLog && s.staleQuota == "" && (!s.setting || !skipped[s.id.subject])
-	}
+	out.Direct = open.direct(log.Image).texts(func(streak) bool { return true })
 	sinceLastSync := known && slices.ContainsFunc(open, func(s streak) bool { return s.epoch == log.Epoch })
-	out.Repairs = sinceLastSync && !slices.ContainsFunc(open, mayBeManual)
+	out.Repairs = sinceLastSync && len(out.Direct) == 0
 	return out
+}
+
+// direct returns the confirmed differences for which ZooKeeper may have the newer value.
+func (all streaks) direct(log kraftlog.Image) streaks {
+	quotas := slices.DeleteFunc(slices.Clone(all), func(s streak) bool { return s.staleQuota == "" })
+	skipped := changedWith(quotas, log.Recent.List)
+	return slices.DeleteFunc(slices.Clone(all), func(s streak) bool {
+		return !s.confirmed || s.onlyInLog || s.logAhead || s.staleQuota != "" || s.setting && skipped[s.id.subject]
+	})
+}
+
+// advice is the remedy for the confirmed differences, by the side that is right.
+func (all streaks) advice(migration string, log kraftlog.Image) advice {
+	if len(all.direct(log)) == 0 {
+		return parityToDo(migration)
+	}
+	return advice{"ZooKeeper has values that the KRaft metadata log lacks, probably from a tool that writes to ZooKeeper directly. The next controller failover discards them.",
+		"Do not restart the active controller yet. Repeat each change that you want to keep through the brokers, with --bootstrap-server in place of --zookeeper. " +
+			"Only if none of the remaining values in ZooKeeper is wanted, restart the active controller to discard them."}
+}
+
+// discardedFor is how long a discarded change is reported.
+const discardedFor = time.Hour
+
+// discardedChange is a value that only ZooKeeper had, until a full sync replaced it.
+type discardedChange struct {
+	streak
+	at time.Time
+}
+
+// withDiscarded adds the direct changes that are gone without a change in the metadata log, and
+// removes those that an operator has repeated since.
+func (p parityMemory) withDiscarded(next parityMemory, log facts.Log) []discardedChange {
+	inLog := func(c Comparison, s streak) said { return saying(c.log, s.id.subject.Entity, s.id.key) }
+	out := slices.DeleteFunc(slices.Clone(p.discarded), func(d discardedChange) bool {
+		return next.scan.Sub(d.at) > discardedFor || inLog(p.last, d.streak) != inLog(next.last, d.streak)
+	})
+	if p.last.zk == nil || next.last.zk == nil {
+		return p.discarded
+	}
+	for _, s := range p.direct {
+		gone := !slices.ContainsFunc(next.streaks, func(other streak) bool { return other.id == s.id })
+		_, isConfig := p.last.zk[s.id.subject.Entity][s.id.key]
+		if gone && isConfig && s.epoch != log.Epoch && inLog(p.last, s) == inLog(next.last, s) {
+			out = append(out, discardedChange{s, next.scan})
+		}
+	}
+	return out
+}
+
+// Discarded describes the changes that a recent failover has removed from ZooKeeper.
+func (m Memory) Discarded() (texts []string) {
+	for _, d := range m.parity.discarded {
+		texts = append(texts, d.text)
+	}
+	return texts
 }
 
 // batchReach is how far apart the offsets of one metadata batch are assumed to be at most.

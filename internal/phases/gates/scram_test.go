@@ -1,11 +1,11 @@
 package gates
 
 import (
-	"fmt"
-	"slices"
+	"cmp"
 	"testing"
 	"time"
 
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
 )
@@ -16,34 +16,31 @@ const scram256, scram512 = "SCRAM-SHA-256", "SCRAM-SHA-512"
 func withScram(now time.Time) View {
 	v := rolling(now)
 	change(&v.Snapshot.Log, func(l *facts.Log) {
-		l.Image.Carried = kraftlog.Settings{{Kind: kraftlog.Scram, Name: "app"}: {scram256: "x", scram512: "y"}}
-		l.Image.Scram.Last = map[kraftlog.UserCredential]kraftlog.ScramWrite{{User: "old", Mechanism: scram512}: {Deleted: true}, {User: "other", Mechanism: scram256}: {Deleted: true}}
+		l.Image.State = cluster.StateMigration
+		l.Image.Scram.Last = map[kraftlog.UserCredential]kraftlog.ScramWrite{{User: "app-3", Mechanism: scram512}: {At: now}, {User: "app-7", Mechanism: scram512}: {At: now, Deleted: true}}
 	})
-	v.Snapshot.Scram = map[int32]facts.Fact[facts.ScramUsers]{v.Step.Batch[0]: known(facts.ScramUsers{"app": {scram256, scram512}}, now)}
+	v.Snapshot.Probes = map[int32]facts.Fact[facts.Probe]{}
+	for _, n := range v.Settings.Inventory.Brokers {
+		v.Snapshot.Probes[n.ID] = known(facts.Probe{}, now)
+	}
 	return v
 }
 
-func TestScramLoaded_ComparesTheBatchWithTheMetadataLog(t *testing.T) {
-	describes := func(users facts.ScramUsers) func(*View) {
-		return func(v *View) { v.Snapshot.Scram[v.Step.Batch[0]] = known(users, moment) }
+// lacks gives a broker a lack of some age. The broker 0 is the first of the batch.
+func lacks(broker int32, kind facts.LackKind, name string, age time.Duration) func(*View) {
+	return func(v *View) {
+		v.Snapshot.Probes[cmp.Or(broker, v.Step.Batch[0])] = known(facts.Probe{Lacks: []facts.Lack{{Kind: kind, Name: name, Since: moment.Add(-age)}}}, moment)
 	}
-	run(t, []row{
-		{name: "loaded", from: withScram, gate: ScramLoaded, want: Pass},
-		{name: "one mechanism is lost", from: withScram, edit: describes(facts.ScramUsers{"app": {scram256}}), gate: ScramLoaded, want: Fail,
-			says: "no SCRAM-SHA-512 credential for app", doing: "(users: old)"},
-		{name: "the user was not asked for", from: withScram, edit: describes(facts.ScramUsers{}), gate: ScramLoaded, want: Unknown},
-		{name: "no response", from: withScram, edit: func(v *View) { v.Snapshot.Scram = nil }, gate: ScramLoaded, want: Unknown},
-	})
 }
 
-func TestScramSample_CoversEachMechanism(t *testing.T) {
-	image := kraftlog.Image{Carried: kraftlog.Settings{{Kind: kraftlog.Scram, Name: "z"}: {scram512: "x"}, {Kind: kraftlog.Quota, Name: "a"}: {"rate": "1"}}}
-	for i := range 100 {
-		image.Carried[kraftlog.Entity{Kind: kraftlog.Scram, Name: fmt.Sprintf("u%02d", i)}] = map[string]string{scram256: "x"}
-	}
-	if got, want := ScramSample(image), []string{"u00", "u01", "u02", "u03", "u04", "z"}; !slices.Equal(got, want) {
-		t.Errorf("sample %v, want %v", got, want)
-	}
+func TestScramLoaded_ComparesTheBatchWithTheMetadataLog(t *testing.T) {
+	run(t, []row{
+		{name: "loaded", from: withScram, gate: ScramLoaded, want: Pass},
+		{name: "lost", from: withScram, edit: lacks(0, facts.LacksLogin, "app-3", lackGrace), gate: ScramLoaded, want: Fail, says: "app-3", doing: "migrator-guard"},
+		{name: "a new user", from: withScram, edit: lacks(0, facts.LacksLogin, "app-3", 0), gate: ScramLoaded, want: Unknown},
+		{name: "another lack", from: withScram, edit: lacks(0, facts.LacksMetadata, "orders", lackGrace), gate: ScramLoaded, want: Pass},
+		{name: "no response", from: withScram, edit: func(v *View) { v.Snapshot.Probes = nil }, gate: ScramLoaded, want: Unknown},
+	})
 }
 
 func TestScramReplay_TrustsOnlySnapshotsThatMustExist(t *testing.T) {
@@ -52,7 +49,7 @@ func TestScramReplay_TrustsOnlySnapshotsThatMustExist(t *testing.T) {
 	deleted := func(age time.Duration, records int64, interval string) func(*View) {
 		return func(v *View) {
 			change(&v.Snapshot.Log, func(l *facts.Log) {
-				l.Image.Offset = records
+				l.Image.Offset, l.Image.State = records, cluster.StatePostMigration
 				l.Image.Scram.Last = map[kraftlog.UserCredential]kraftlog.ScramWrite{
 					{User: "app-3", Mechanism: scram256}: {At: moment.Add(-age)},
 					{User: "app-7", Mechanism: scram256}: {At: moment, Offset: records, Deleted: true}}
@@ -63,6 +60,15 @@ func TestScramReplay_TrustsOnlySnapshotsThatMustExist(t *testing.T) {
 	run(t, []row{
 		{name: "soon after load", from: rolling, edit: deleted(time.Hour, dayOfRecords, "3600000"), gate: ScramReplay, want: Fail, says: scram256},
 		{name: "a day later", from: rolling, edit: deleted(day, dayOfRecords, "3600000"), gate: ScramReplay, want: Pass},
+		{name: "a day later, before finalize", from: rolling, gate: ScramReplay, want: Fail, edit: func(v *View) {
+			deleted(day, dayOfRecords, "3600000")(v)
+			change(&v.Snapshot.Log, func(l *facts.Log) { l.Image.State = cluster.StateMigration })
+		}},
+		{name: "an unread part of the log", from: withScram, gate: ScramReplay, want: Fail, edit: func(v *View) {
+			change(&v.Snapshot.Log, func(l *facts.Log) {
+				l.Image.Scram = kraftlog.ScramHistory{Partial: true, Last: map[kraftlog.UserCredential]kraftlog.ScramWrite{{User: "app-3", Mechanism: scram256}: {}}}
+			})
+		}},
 		{name: "the quorum was off", from: rolling, edit: deleted(day, 900, "3600000"), gate: ScramReplay, want: Fail},
 		{name: "daily snapshots", from: rolling, edit: deleted(day, dayOfRecords, "86400000"), gate: ScramReplay, want: Fail},
 		{name: "no timed snapshots", from: rolling, edit: deleted(day, dayOfRecords, "0"), gate: ScramReplay, want: Fail},
@@ -70,12 +76,16 @@ func TestScramReplay_TrustsOnlySnapshotsThatMustExist(t *testing.T) {
 	})
 }
 
-func TestScramLoaded_AsksOnlyForARestartOnceGuarded(t *testing.T) {
-	run(t, []row{{name: "guarded", from: withScram, gate: ScramLoaded, want: Fail, doing: "Restart the broker", edit: func(v *View) {
-		v.Snapshot.Scram[v.Step.Batch[0]] = known(facts.ScramUsers{"app": {scram256}}, moment)
-		lg, _ := v.Snapshot.Log.Get()
-		for _, user := range kraftlog.ScramGuards() {
-			lg.Image.Scram.Last[kraftlog.UserCredential{User: user, Mechanism: scram512}] = kraftlog.ScramWrite{}
-		}
-	}}})
+func TestLoginsRemedy_OffersARestartOnlyOnceGuarded(t *testing.T) {
+	v := withScram(moment)
+	if _, restart := LoginsRemedy(&v.Snapshot, Impairment{Broker: 1}); restart {
+		t.Error("a restart would lose the credentials again")
+	}
+	lg, _ := v.Snapshot.Log.Get()
+	for _, user := range kraftlog.ScramGuards() {
+		lg.Image.Scram.Last[kraftlog.UserCredential{User: user, Mechanism: scram512}] = kraftlog.ScramWrite{}
+	}
+	if _, restart := LoginsRemedy(&v.Snapshot, Impairment{Broker: 1}); !restart {
+		t.Error("no restart is offered")
+	}
 }

@@ -169,6 +169,9 @@ type Step struct {
 	// Expected time in seconds, nil when nothing is known; never part of the digest.
 	Expected *float64 `json:"expected_seconds"`
 	Diffs    []Diff   `json:"diffs"`
+	// MinISR is set if the rolling restart changes the brokers' min.insync.replicas, to the highest
+	// value before or after it.
+	MinISR int `json:"min_isr,omitempty"`
 	// MaxBatch lets the step join others, up to this many brokers. ExpectedBatch is the forecast.
 	MaxBatch      int `json:"max_batch,omitempty"`
 	ExpectedBatch int `json:"expected_batch,omitempty"`

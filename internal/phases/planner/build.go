@@ -98,6 +98,7 @@ type Builder struct {
 	earlier   bool    // configgen.Settings.Earlier
 	copiesAll bool    // see withholdingNothing
 	exposed   *exposed
+	minISR    int // see plan.Step; of the last rolling restart
 	// only, if set, selects the nodes of a rolling restart in place of their files and modes.
 	only map[int32]bool
 }

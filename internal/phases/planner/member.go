@@ -173,9 +173,11 @@ func (b *memberBuilder) join() error {
 	verb := "start"
 	if serving {
 		verb = "restart"
-		if step.Impact, err = b.impact([]int32{n.ID}); err != nil {
+		one := []plan.Step{{Batch: []int32{n.ID}, Actions: []plan.Action{{Kind: plan.Write, Node: &n.ID, After: b.member.File}}}}
+		if err := b.addImpact(one); err != nil {
 			return err
 		}
+		step.Impact, step.MinISR = one[0].Impact, one[0].MinISR
 	}
 	if emptied {
 		notes = append(notes, "Check that the broker's volumes are mounted. It copies its replicas into each directory that has no meta.properties.")

@@ -8,7 +8,6 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -57,14 +56,12 @@ func (b *Builder) Roll(of catalog.Step, file filer) error {
 		slices.SortStableFunc(step.Actions, func(a, c plan.Action) int { return cmp.Compare(a.Stage, c.Stage) })
 		step.ID = fmt.Sprintf("%s-%s-%s", of.ID, role, dashed(step.Batch))
 		step.Sentence = fmt.Sprintf("restart %s %s%s", role, humanize.Numbers(step.Batch), b.into(step))
-		if role == cluster.Broker {
-			impact, err := b.impact(step.Batch)
-			if err != nil {
-				return err
-			}
-			step.Impact = impact
-		}
 		steps = append(steps, step)
+	}
+	if role == cluster.Broker {
+		if err := b.addImpact(steps); err != nil {
+			return err
+		}
 	}
 	holder, _ := restartorder.RoleHolder(of.Rule, b.In.Snapshot, b.In.Migration.Inventory())
 	slices.SortStableFunc(steps, func(x, y plan.Step) int {
@@ -124,83 +121,6 @@ func (b *Builder) restart(n config.Node, mode cluster.Mode, file filer) ([]plan.
 		actions = slices.Insert(actions, 2, install)
 	}
 	return actions, diff, true, nil
-}
-
-// impact lists partitions that no ISR could keep available while a single node
-// of the batch restarts: one replica, or min.insync.replicas of all of them.
-func (b *Builder) impact(batch []int32) ([]string, error) {
-	if b.exposed == nil {
-		if inv := b.In.Migration.Inventory(); len(inv.Brokers) == 1 && len(inv.Lost) == 0 {
-			return b.allPartitions()
-		}
-		all, err := exposures(b.In.Snapshot)
-		if err != nil {
-			return nil, err
-		}
-		b.exposed = all
-	}
-	var out []string
-	for _, id := range batch {
-		if topic, unknown := b.exposed.unknown[id]; unknown {
-			return nil, fmt.Errorf("min.insync.replicas of topic %s is unknown", topic)
-		}
-		out = append(out, b.exposed.partitions[id]...)
-	}
-	slices.Sort(out)
-	return slices.Compact(out), nil
-}
-
-// allPartitions is the impact of restarting the only broker. A revert is also planned while that
-// broker is down and cannot list them.
-func (b *Builder) allPartitions() ([]string, error) {
-	m, f := b.In.Migration, b.In.Snapshot.Partitions()
-	partitions, known := f.Get()
-	if !known && !(b.Back && gates.OnlyBrokerDown(b.In.Snapshot, m.Inventory())) {
-		return nil, fmt.Errorf("the partition state is unknown: %s", f.Cause())
-	}
-	var out []string
-	for _, p := range partitions {
-		out = append(out, fmt.Sprintf("%s-%d", p.Topic, p.Partition))
-	}
-	if !m.Canary.Off && !b.Back { // an earlier step of this plan may create its topic
-		out = append(out, m.Canary.Topic+"-0")
-	}
-	slices.Sort(out)
-	return slices.Compact(out), nil
-}
-
-// exposed is what the restart of each broker makes unavailable. A plan of a
-// thousand batches goes over all partitions once.
-type exposed struct {
-	partitions map[int32][]string
-	unknown    map[int32]string // a topic on the broker whose min.insync.replicas is not known
-}
-
-func exposures(snap facts.Snapshot) (*exposed, error) {
-	partitions, ok := snap.Partitions().Get()
-	if !ok {
-		return nil, fmt.Errorf("the partition state is unknown: %s", snap.Partitions().Cause())
-	}
-	minISR, ok := snap.MinISR.Get()
-	if !ok {
-		return nil, fmt.Errorf("min.insync.replicas is unknown: %s", snap.MinISR.Cause())
-	}
-	out := exposed{partitions: map[int32][]string{}, unknown: map[int32]string{}}
-	for _, p := range partitions {
-		need, known := minISR[p.Topic]
-		if known && p.SurvivesRestart(need) {
-			continue
-		}
-		name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
-		for _, id := range p.Replicas {
-			if known {
-				out.partitions[id] = append(out.partitions[id], name)
-			} else {
-				out.unknown[id] = p.Topic
-			}
-		}
-	}
-	return &out, nil
 }
 
 func dashed(ids []int32) string {

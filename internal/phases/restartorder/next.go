@@ -114,7 +114,7 @@ func GatesBefore(s record.State, step plan.Step) []string {
 		return append(slices.Clone(step.Before), gates.NoOtherDown)
 	}
 	if step.TakesOver() { // the hold may have lasted for days
-		return append(slices.Clone(step.Before), gates.TopicIDsStored)
+		return append(slices.Clone(step.Before), gates.TopicIDsStored, gates.MetadataFits)
 	}
 	if step.Kind == plan.StopControllers || step.Kind == plan.Znodes {
 		return append(slices.Clone(step.Before), gates.NoKRaftBroker)
@@ -133,6 +133,9 @@ func GatesBefore(s record.State, step plan.Step) []string {
 	}
 	if s.Run.Plan.Called() == string(cluster.Load) {
 		before = append(before, gates.OthersReady)
+	}
+	if s.Run.Plan.Migrates() {
+		before = append(before, gates.MetadataFits)
 	}
 	return before
 }

@@ -37,7 +37,7 @@ func table() []row {
 		sharedIDs, oddBrokerConfigs, strangersConfigs, dynamicOverrides, dynamicSecrets, passwordsWithoutSecret, clearPasswords, dynamicPlaceholders,
 		dynamicObstacles,
 		// of topics' and clients' settings
-		unreadConfigs, wrongConfigs, orphanedConfigs, unreadableValues, piledUp, longMigration, slowLeaderChanges,
+		unreadConfigs, wrongConfigs, orphanedConfigs, unreadableValues, oversizedValues, piledUp, longMigration, slowLeaderChanges,
 		// of quotas and users
 		brokenQuotas, undecodableNames, oddNames, brokenCredentials, scramUsers, strangeChildren,
 		// of rules and ACLs

@@ -69,6 +69,7 @@ func remedies(migration string) map[string]string {
 		"MIG242": noRestartYet + "Edit the znode so that every value is a string." + editZnode,
 		"MIG243": noAction,
 		"MIG244": "Set a valid value with the commands that preflight prints. Remove the key only if the default is safe.",
+		"MIG247": "Shorten or remove the value in its znode, with the commands that preflight prints.",
 		"MIG245": shortenMigration,
 		"MIG246": prepareForSlowStops,
 		"MIG249": trimNotices,

@@ -1,13 +1,16 @@
 package findings
 
 import (
+	"encoding/json"
 	"fmt"
+	"path"
 	"strings"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/configdef"
+	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/phases/gates"
 )
 
@@ -52,3 +55,32 @@ func (l *look) alterCommand(kind, name string) cmdline.Command {
 }
 
 func (l *look) bootstrap() string { return strings.Join(l.s.Migration.Kafka.Bootstrap, ",") }
+
+var oversizedValues = row{Row{Code: "MIG247", Severity: Block, Kind: gates.Safety, Copy: true, Gate: gates.MetadataFits, Title: "A config or ACL is too long for a metadata record.",
+	Why:       "Each active controller exits during the metadata migration, so the cluster has no controller.",
+	Reference: "Kafka 3.9 ConfigRecord, AccessControlEntryRecord"}, checkOversizedValues}
+
+func checkOversizedValues(l *look) {
+	seen := func(what string, size int) string {
+		return fmt.Sprintf("%s has %d bytes, but the limit is %d", what, size, kraftlog.MaxStringBytes)
+	}
+	for _, kind := range []string{"topics", "brokers", "users", "clients"} {
+		for _, e := range l.entities(kind) {
+			for _, key := range sortedKeys(e.values) {
+				// kafka-configs.sh fails, because no broker can describe such a value.
+				if size := max(len(e.name), len(key), len(e.values[key])); size > kraftlog.MaxStringBytes {
+					l.found(e.path, seen(sanitize.Line(key), size), e.editRemedy("Shorten or remove the value in the znode. A list of throttled replicas can be `*`, and is unused without a reassignment."))
+				}
+			}
+		}
+	}
+	l.rules(func(z Znode) {
+		var stored struct{ ACLs []rule }
+		_ = json.Unmarshal(z.Data, &stored) // MIG261 reports a znode that cannot be parsed
+		for _, r := range stored.ACLs {
+			if size := max(len(path.Base(z.Path)), len(r.Principal), len(r.Host)); size > kraftlog.MaxStringBytes {
+				l.found(z.Path, seen("a name in an ACL", size), "Remove that ACL from the znode. "+inShell(zkCommand{verb: "get", path: z.Path}, zkCommand{"set", z.Path, "'JSON'"})+" JSON is the corrected content.")
+			}
+		}
+	})
+}

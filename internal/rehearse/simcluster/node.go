@@ -87,7 +87,11 @@ type process struct {
 	lost     string
 	byHand   bool // an operator started it
 	flagless bool // migrator started it after its file had lost the migration flag
-	freezes  bool // its next wish for a change of an ISR ends that thread
+	// staleSince is when it missed an update of the controller of staleEpoch.
+	staleSince time.Time
+	staleEpoch int32
+	lostLogins time.Time
+	freezes    bool // its next wish for a change of an ISR ends that thread
 }
 
 // incarnation is the id a process registers with.

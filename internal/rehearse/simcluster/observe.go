@@ -32,6 +32,7 @@ func (l *Life) Round(ctx context.Context, want observe.Want) facts.Snapshot {
 	l.c.zooKeeperFacts(&s, begun)
 	l.c.brokerFacts(&s, want, begun)
 	l.c.quorumFacts(&s, begun)
+	l.c.probeFacts(&s, begun)
 	l.c.oldClientFacts(&s, begun)
 	l.c.gateCommandFact(&s, want, begun)
 	l.applicationFacts(&s, want, begun)

@@ -175,7 +175,7 @@ func (c *Cluster) registerKRaft(n *node) {
 	}
 	q.record()
 	if !migrating {
-		c.replayScram()
+		c.replayScram(n)
 	}
 	q.brokers[n.ID] = &brokerRecord{owner: n.proc, migrating: migrating, offset: q.highWatermark}
 }
@@ -186,7 +186,7 @@ func (c *Cluster) registerController(n *node) {
 		return
 	}
 	q.record()
-	c.replayScram()
+	c.replayScram(n)
 	q.controllers[n.ID] = controllerRecord{owner: n.proc, ready: n.proc.mode == cluster.KRaftMigrating, offset: q.highWatermark}
 }
 

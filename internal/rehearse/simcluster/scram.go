@@ -65,13 +65,16 @@ func (c *Cluster) writeCredential(user string, deleted bool) {
 }
 
 func (c *Cluster) replayLosesScram() bool {
-	return !c.quorum.scram.guarded && c.now.Sub(c.quorum.scram.deletedAt) < snapshotInterval
+	s := c.quorum.scram
+	withoutSnapshot := c.quorum.state == cluster.StateMigration && !s.deletedAt.IsZero() // as a broker from a ZooKeeper mode
+	return !s.guarded && (withoutSnapshot || c.now.Sub(s.deletedAt) < snapshotInterval)
 }
 
 // replayScram is called when a KRaft node has read the metadata log.
-func (c *Cluster) replayScram() {
+func (c *Cluster) replayScram(n *node) {
 	if c.replayLosesScram() {
 		c.quorum.scram.losses++
+		n.proc.lostLogins = c.now
 	}
 }
 

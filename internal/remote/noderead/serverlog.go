@@ -22,20 +22,27 @@ const causeBytes = 256 << 10
 // its service manager. If it finds no cause, it returns an error for any log that could not be
 // read.
 func FindCause(ctx context.Context, host remote.Node, n config.Node, running bool) (*facts.Cause, error) {
-	LearnSecrets(ctx, host, n)
-	if len(n.Logs.Files) == 0 {
-		log, err := managerLog(ctx, host, n, running)
-		return log.Cause(), err
-	}
-	var problems []error
-	for _, path := range n.Logs.Files {
-		log, err := fileLog(ctx, host, n, path, running)
+	logs, err := serverLogs(ctx, host, n, running)
+	for _, log := range logs {
 		if cause := log.Cause(); cause != nil {
 			return cause, nil
 		}
-		problems = append(problems, err)
 	}
-	return nil, errors.Join(problems...)
+	return nil, err
+}
+
+// serverLogs returns an empty log for each one that it cannot read.
+func serverLogs(ctx context.Context, host remote.Node, n config.Node, running bool) (logs []ServerLog, problems error) {
+	LearnSecrets(ctx, host, n)
+	if len(n.Logs.Files) == 0 {
+		log, err := managerLog(ctx, host, n, running)
+		return []ServerLog{log}, err
+	}
+	for _, path := range n.Logs.Files {
+		log, err := fileLog(ctx, host, n, path, running)
+		logs, problems = append(logs, log), errors.Join(problems, err)
+	}
+	return logs, problems
 }
 
 // fileLog is empty if the file is too old to explain the state of the process.

@@ -21,6 +21,8 @@ import (
 	"migrator/internal/engine/fleet"
 	"migrator/internal/engine/observe"
 	"migrator/internal/engine/orchestrate"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/preflight"
@@ -159,6 +161,9 @@ func (s *Service) open(m config.Migration, member *fleet.Member, predecessor *or
 	}
 	r.machine, err = orchestrate.NewOrBroken(m, orchestrate.Deps{Observer: r.observer, Executor: r.executor, Journal: book{s.store, m.Name},
 		Blobs: s.store.Blobs(), Canary: r.canary, Log: o.Log, Now: time.Now, Failpoint: o.Failpoint, TryAgain: remote.TryAgain, StaysOff: survey.StaysOff,
+		NewFindings: func(recorded, edited facts.Snapshot) []gates.EditRisk {
+			return preflight.NewFindings(m, recorded, edited)
+		},
 		Series:      seriesStore{s.store, m.Name},
 		Claim:       func(id string) error { return s.claim(id, m.Name) },
 		Grants:      o.Grants,

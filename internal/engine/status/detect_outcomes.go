@@ -1,0 +1,97 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// outcomeDetector reports the brokers that respond, but lack one of the outcomes.
+func outcomeDetector(id ConditionID, title string, kind facts.LackKind, describe func(*Input, Problem, gates.Impairment) Problem) detector {
+	return detector{id: id, title: title, delay: raiseAfter, quotes: true,
+		find: func(in *Input) (subjects []subject, known bool) {
+			for _, i := range impaired(in, kind) {
+				subjects = append(subjects, subject{id: i.Broker})
+			}
+			if len(subjects) == 0 {
+				return nil, allProbed(in)
+			}
+			return subjects, kind == facts.LacksLogin || !controllerUnavailable(in)
+		},
+		describe: func(in *Input, subjects []subject) Problem {
+			found := slices.DeleteFunc(impaired(in, kind), func(i gates.Impairment) bool { return !slices.Contains(subjects, subject{id: i.Broker}) })
+			p := Problem{causeID: string(id), rank: urgent, needsOperator: true, Cause: found[0].Text, Gates: []string{gates.BrokersHealthy}}
+			for _, i := range found {
+				p.Nodes = append(p.Nodes, i.Broker)
+			}
+			return describe(in, p, found[0])
+		}}
+}
+
+func impaired(in *Input, kind facts.LackKind) []gates.Impairment {
+	return slices.DeleteFunc(slices.Clone(in.impairments), func(i gates.Impairment) bool {
+		return i.Kind != kind || i.Brief || slices.Contains(in.stopped, i.Broker)
+	})
+}
+
+func allProbed(in *Input) bool {
+	for _, probe := range in.Snapshot.Probes {
+		if !probe.Known() {
+			return false
+		}
+	}
+	return len(in.Snapshot.Probes) > 0
+}
+
+// controllerUnavailable reports an expected wait for the controller, or an outage that has its own condition.
+func controllerUnavailable(in *Input) bool {
+	_, backlog := catchingUp(in)
+	busy := in.Judgement.Sync.Running() || backlog || in.State.Section() == plan.HandoverSection
+	return busy || in.Monitor.lasting(in.Snapshot.Begun, func(d detector) bool {
+		return d.id == QuorumUnavailable || d.id == ZooKeeperUnavailable || d.id == DualWriteStopped
+	})
+}
+
+func describeCutOff(in *Input, p Problem, first gates.Impairment) Problem {
+	p.Headline = nodesAre(in, p.Nodes) + " running, but cut off from the active controller."
+	p.Cause = humanize.Sentences(p.Cause, "Such a broker gets no metadata changes and cannot change an ISR.")
+	p.Gates = append(p.Gates, gates.NoOtherDown)
+	return p.running("Find the cause with %s. Check the network, the certificates and the credentials between the broker and the controller. Do not restart healthy brokers.", logsAct(in, first.Broker))
+}
+
+func describeMissingLogins(in *Input, p Problem, first gates.Impairment) Problem {
+	p.Headline = nodesAre(in, p.Nodes) + " rejecting valid SCRAM logins."
+	p.Gates = append(p.Gates, gates.ScramLoaded)
+	var restart bool
+	if p.Action, restart = gates.LoginsRemedy(&in.Snapshot, first); restart {
+		return p.offeringRestart(in, first.Broker)
+	}
+	return p
+}
+
+func describeStaleMetadata(in *Input, p Problem, first gates.Impairment) Problem {
+	p.Headline = nodesAre(in, p.Nodes) + " missing metadata changes that the controller has acknowledged."
+	p.Cause = humanize.Sentences(p.Cause, "Clients may be unable to use these topics.")
+	leader, _ := in.leader.Get()
+	holder, _ := in.Snapshot.Holder.Get()
+	mode, _ := in.Snapshot.Mode(cluster.Node{ID: first.Broker, Role: cluster.Broker}).Get()
+	switch {
+	case mode == cluster.KRaft, !holder.KRaft() && len(p.Nodes) < len(in.Inventory.Brokers):
+		p.Action = fmt.Sprintf("Restart broker %d, so that it gets all metadata again.", first.Broker)
+		return p.offeringRestart(in, first.Broker)
+	case !holder.KRaft():
+		p.Action = "No broker has these changes, so a znode is invalid or the controller is stuck. Run preflight, and follow its findings before you restart any node."
+		p.Command = act("preflight", "Show findings", preflightCommand(in.Name, in.Config.Source))
+		return p
+	case mayFailOver(in):
+		p.Action = fmt.Sprintf("Restart controller %d: the next active controller sends all metadata to the brokers.", leader.ID)
+		return p.offeringRestart(in, leader.ID)
+	default:
+		return p.running("A controller failover repairs this, but is not safe now. Check the quorum with %s.", quorumAct(in))
+	}
+}

@@ -1,0 +1,96 @@
+package status
+
+import (
+	"slices"
+	"time"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// unknownFor is how long a gate may be unknown before that is a warning. Some gates read all of
+// ZooKeeper first. One waits for a rebalance although it has all its facts.
+func unknownFor(v gates.Verdict) time.Duration {
+	switch {
+	case v.Gate == gates.CriticalApplications && v.Unread == "":
+		return 10 * time.Minute
+	case slices.Contains([]string{gates.Preflight, gates.PreflightUse, gates.Parity, gates.StoresAgree, gates.CriticalApplications, gates.ControllerLogins}, v.Gate):
+		return 110 * time.Second
+	default:
+		return 45 * time.Second
+	}
+}
+
+// overdueUnknowns are the gates that the migration has been waiting for in vain.
+func overdueUnknowns(in *Input) (out []subject) {
+	step, _ := in.State.OpenStep()
+	idle := in.State.Finished || in.Decision.Verb == phases.Ask
+	if idle || delayedBySync(in) || step.Kind == plan.SoakEnd { // a stalled soak has its own warning
+		return nil
+	}
+	for _, v := range in.Judgement.Verdicts {
+		holds := func(key string) bool {
+			return key != phases.RevertSet && (key != phases.WatchSet || slices.Contains(in.Decision.Awaits, key) || in.State.Run != nil && in.State.Run.Open == "")
+		}
+		unreadable := v.Result == gates.Unknown && v.WaitsFor == "" && len(v.Blocks) > 0 && slices.ContainsFunc(v.Sets, holds)
+		if !unreadable || in.Now.Sub(polledSince(in, v)) < unknownFor(v.Verdict) {
+			continue
+		}
+		// A restart hides its nodes, and is reported if it is slow. A step without a time limit is not.
+		expected := underWay(in, v) && (!step.Untimed() || v.Unread == "")
+		if !later(in, v) && !expected {
+			out = append(out, subject{name: v.Gate})
+		}
+	}
+	return out
+}
+
+// findUnobserved raises no second alert for a fault that has one, and that hides the facts.
+func findUnobserved(in *Input) ([]subject, bool) {
+	explained := in.State.Blocked != nil || in.Monitor.lasting(in.Snapshot.Begun, func(d detector) bool {
+		return d.id.Severity() == SeverityCritical || d.id == NodeDown || d.id == StepSlow
+	})
+	return when(!explained && len(overdueUnknowns(in)) > 0)
+}
+
+func describeUnobserved(in *Input, _ []subject) Problem {
+	v, _ := in.Judgement.Verdict(overdueUnknowns(in)[0].name)
+	p := unknownGate(in, v.Verdict)
+	p.causeID, p.Since, p.Headline = string(Unobserved), v.Since, "The migration is waiting for data that migrator cannot read."
+	return p
+}
+
+// polledSince leaves out a pause for the gates whose facts are read only for a step that can start.
+func polledSince(in *Input, v gates.Judged) time.Time {
+	switch {
+	case !slices.Contains([]string{gates.SettingsKnown, gates.OwnCommand, gates.TopicIDsStored}, v.Gate):
+		return v.Since
+	case phases.Paused(in.State):
+		return in.Now
+	default:
+		return phases.Latest(v.Since, in.State.UnpausedAt)
+	}
+}
+
+func unknownGate(in *Input, v gates.Verdict) Problem {
+	if v.Gate == gates.OwnCommand {
+		return Problem{Gates: []string{v.Gate}, Cause: v.Reason().Summary, Action: "Fix gates.command or the system that it queries, or remove it from migrations.yaml and reload the service."}
+	}
+	target := "the service that the cause names"
+	if len(v.Machines) > 0 {
+		target = humanize.Plural(len(v.Machines), "the host of ", "the hosts of ") + nodeList(*in, v.Machines)
+	} else if v.Unread != "" && v.Unread == in.Snapshot.CanaryStats.Source() {
+		target = "the topic " + in.Config.Canary.Topic
+	} else if s := &in.Snapshot; v.Unread != "" && slices.Contains([]string{s.ClusterID.Source(), s.Holder.Source(), s.Migration.Source(), s.Registered.Source()}, v.Unread) {
+		target = "ZooKeeper, where it reads " + sanitize.Line(v.Unread)
+	} else if v.Unread != "" && slices.Contains([]string{s.Metadata.Source(), s.MinISR.Source(), s.Reassigning.Source()}, v.Unread) {
+		target = "the brokers"
+	} else if v.Unread != "" {
+		target = "this source: " + sanitize.Line(v.Unread)
+	}
+	return Problem{Nodes: v.Machines, Gates: []string{v.Gate}, Cause: humanize.Sentences(v.Reason().Summary, canaryWrites(in)),
+		Action: "Check migrator's connection and permissions for " + target + ".", Command: gatesAct(in)}
+}

@@ -1,0 +1,34 @@
+package facts
+
+import "time"
+
+// Probe is what one broker lacks of a sample of the metadata that the controller has acknowledged.
+type Probe struct{ Lacks []Lack }
+
+// LackKind names an outcome that every broker must have.
+type LackKind string
+
+const (
+	LacksMetadata   LackKind = "metadata"
+	LacksController LackKind = "controller"
+	LacksLogin      LackKind = "login"
+)
+
+// Lack is one thing that a broker does not have. A change takes a moment to arrive, so a new
+// lack is no fault yet.
+type Lack struct {
+	Kind LackKind
+	// Name is a topic, a user, or the active controller.
+	Name string
+	// Mechanism is that of a SCRAM credential.
+	Mechanism string `json:",omitempty"`
+	// Since is when the first of the consecutive probes that found it began.
+	Since time.Time
+}
+
+// LoggedError is the root cause of an error in a node's server log, without secrets. The times are
+// by migrator's clock.
+type LoggedError struct {
+	Text        string
+	First, Last time.Time
+}

@@ -1,0 +1,28 @@
+package gates
+
+import (
+	"migrator/internal/base/cmdline"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/kraftlog"
+)
+
+// MetadataFits is evaluated before the metadata migration, because preflight may be weeks old by then.
+const MetadataFits = "metadata-fits"
+
+var metadataFitsGate = safety(MetadataFits, "MIG160", "Every config, quota and ACL in ZooKeeper fits into a metadata record.",
+	"A value in ZooKeeper is too long for a metadata record.", judgeMetadataFits)
+
+func judgeMetadataFits(l *look) {
+	l.todo = advice{"Each active controller would exit during the metadata migration, and the cluster would have no controller.",
+		"Shorten or remove the value. " + cmdline.For(l.migration(), "migrator preflight").Code() + " prints the commands under MIG247."}
+	scan, ok := useAged(l, "topics in ZooKeeper", l.v.Snapshot.ZKTopics, topicsRule(l.v))
+	if !ok {
+		return
+	}
+	l.knowsSettings(scan)
+	settings, _ := scan.Settings.Get()
+	for _, found := range settings.Oversized() {
+		l.bad("", "%s, but the limit is %d", sanitize.Line(found), kraftlog.MaxStringBytes)
+	}
+	l.pass("no value is longer than %d bytes", kraftlog.MaxStringBytes)
+}
