@@ -43,7 +43,7 @@ groups:
 
   - name: faults
     tier: engine
-    suites: [revert, faults, outages]
+    suites: [revert, faults, harm, outages]
     covers: [decisions, effects, "!software", internal/datadir/journal, internal/engine/status/detect*, internal/kafka/canary, internal/kafka/kraftlog, internal/server/notify, internal/zkread, deploy/prometheus]
 
   - name: service
@@ -362,6 +362,22 @@ suites:
       - TestScramReplay_NoRemainingLoginFailsAfterADeletion
       - TestScramReplay_PredictsEveryLossOfKafkasDelta
       - TestSeededFaults_MigrationAndRevertLoseNothing
+
+  - name: harm
+    package: test/lab
+    tests:
+      - TestAccept_RejectsAPasswordThatLocksOutRunningNodes
+      - TestCompare_KeepsAUserThatWasCreatedInZooKeeper
+      - TestLongConfigValue_BlocksPreflightAndTheTakeover
+      - TestLongConfigValue_StatusQuotesKafkasError
+      - TestOutcomes_ABrokerWithoutLoginsIsCriticalAndGetsNoLeaders
+      - TestOutcomes_BrokersThatCannotLogInToTheControllerAreCritical
+      - TestOutcomes_TopicsThatNoBrokerReceivedAreCriticalAndRepaired
+      - TestRestart_NamesThePartitionsThatAnAcceptedMinISRAffects
+      - TestRetry_ContinuesARevertWhoseControllersStoppedLate
+      - TestRevert_WithoutAJournalKeepsAnAcceptedRetention
+      - TestScramReplay_ABrokerFromZooKeeperModeKeepsItsLogins
+      - TestSeededChanges_NoHarmIsCausedOrUnseen
 
   - name: security
     package: test/lab
