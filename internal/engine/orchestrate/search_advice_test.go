@@ -55,10 +55,13 @@ func (r *searchRun) ended(st status.Status) bool {
 
 // followGate applies the remedies that gates describe only in prose.
 func (r *searchRun) followGate(st status.Status) bool {
+	// Another restart helps if no controller ran during the first, or if the broker has dropped its logins.
+	needsManualRestart := func(st status.Status) bool {
+		return fails(gates.Elections)(st) || fails(gates.ScramLoaded)(st) && !offersRestart(st)
+	}
 	switch {
-	case st.RunStatus == status.Blocked && fails(gates.Elections)(st) && r.c.StopByHand(st.Step.Batch[0]):
-		// No controller ran during the restart, so the gate advises another one.
-		r.waitUntil(time.Minute, func() bool { r.c.Restore(); return !fails(gates.Elections)(r.status()) })
+	case st.RunStatus == status.Blocked && needsManualRestart(st) && r.c.StopByHand(st.Step.Batch[0]):
+		r.waitUntil(time.Minute, func() bool { r.c.Restore(); return !needsManualRestart(r.status()) })
 	case strings.Contains(st.Story.ToDo, "version 0 of meta.properties"): // a revert rejects node replace
 		return r.c.StartReplaced(spareBroker)
 	case r.controllerLeftDown(st) != 0:

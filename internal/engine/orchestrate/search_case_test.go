@@ -363,7 +363,7 @@ func (r *searchRun) complete() {
 		case time.Now().After(end):
 			r.c.Violate(simcluster.RuleProgress, "the step does not complete after the repair (%s): %s\n%s", st.RunStatus, st.Detail, notPassing(st))
 		case r.followGate(st):
-		case (r.c.HasStaleQuota() || raises(status.BrokerMetadataStale)(st)) && offersRestart(st):
+		case r.needsRestart(st) && offersRestart(st):
 			r.followCommand(st, st.Commands()[0])
 		case st.RunStatus == status.Blocked && !st.Blocked.Automatic: // the others must end by themselves
 			_ = r.command(orchestrate.Command{Verb: orchestrate.Retry}) // a rejection shows as a lack of progress
@@ -373,6 +373,11 @@ func (r *searchRun) complete() {
 		r.c.Restore() // a node that was stopping by hand is down now
 		r.restoreExpectedFile(st)
 	}
+}
+
+// needsRestart reports a fault of Kafka that only a restart repairs.
+func (r *searchRun) needsRestart(st status.Status) bool {
+	return r.c.HasStaleQuota() || raises(status.BrokerMetadataStale)(st) || raises(status.BrokerLoginsMissing)(st)
 }
 
 // restoreExpectedFile follows the gate batch-file. If a file was edited after a write whose
