@@ -40,7 +40,7 @@ type difference struct {
 	pending bool
 	// onlyInLog means that a full sync adds the value to ZooKeeper, and overwrites nothing.
 	onlyInLog bool
-	// logMoved means that both stores had the value of ZooKeeper at the last scan.
+	// logMoved means that the value in ZooKeeper is known to be the older one.
 	logMoved bool
 	// staleQuota is the znode of a client ID or IP address that has no quota left in the metadata log.
 	staleQuota string

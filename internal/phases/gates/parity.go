@@ -171,7 +171,7 @@ func (c *Comparison) compareTopic(name string, zk facts.ZKTopic, log kraftlog.To
 			continue // the counts differ, or another number is missing below
 		}
 		if d := partitionDifference(zk.Partitions[number], p); d != "" {
-			c.triage(difference{id: differenceID{subject: kraftlog.PartitionSubject(name, number)}, inZK: fmt.Sprint(zk.ID, zk.Partitions[number]),
+			c.triage(difference{logMoved: isOlder(zk.Partitions[number], p), id: differenceID{subject: kraftlog.PartitionSubject(name, number)}, inZK: fmt.Sprint(zk.ID, zk.Partitions[number]),
 				text: partitionName(name, number) + ": " + d, noState: !zk.Partitions[number].HasState}, kraftlog.TopicSubject(name))
 		}
 	}
@@ -180,6 +180,11 @@ func (c *Comparison) compareTopic(name string, zk facts.ZKTopic, log kraftlog.To
 			c.topicDiffers(name, fmt.Sprint("partition ", number), zk.ID, "%s is only in the metadata log", partitionName(name, number))
 		}
 	}
+}
+
+// isOlder rules out a direct change: a tool can write a partition's replicas, but only controllers write its state.
+func isOlder(zk facts.ZKPartition, log kraftlog.Partition) bool {
+	return zk.HasState && (zk.LeaderEpoch < log.LeaderEpoch || zk.LeaderEpoch == log.LeaderEpoch && slices.Equal(zk.Replicas, log.Replicas))
 }
 
 func partitionDifference(zk facts.ZKPartition, log kraftlog.Partition) string {

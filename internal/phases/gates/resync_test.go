@@ -32,3 +32,28 @@ func TestResync_DoesNotDiscardAManualLogin(t *testing.T) {
 		}
 	}
 }
+
+func TestResync_RepairsAPartitionStateThatIsOnlyBehind(t *testing.T) {
+	log := kraftlog.Image{Topics: map[string]kraftlog.Topic{"orders": {ID: "A",
+		Partitions: map[int32]kraftlog.Partition{0: {Replicas: []int32{1, 2}, ISR: []int32{1}, LeaderEpoch: 9}}}}}
+	for name, tt := range map[string]struct {
+		replicas []int32
+		epoch    int32
+		direct   bool
+	}{
+		"a missed election":   {[]int32{1, 2}, 8, false},
+		"a missed ISR change": {[]int32{1, 2}, 9, false},
+		"edited replicas":     {[]int32{2, 1}, 9, true},
+		"another controller":  {[]int32{1, 2}, 10, true},
+	} {
+		zk := facts.ZKTopics{Topics: map[string]facts.ZKTopic{"orders": {ID: "A", HasID: true,
+			Partitions: map[int32]facts.ZKPartition{0: {HasState: true, Replicas: tt.replicas, ISR: []int32{1, 2}, LeaderEpoch: tt.epoch}}}}}
+		var m Memory
+		m.parity.streaks = streaks{}.next(Compare(zk, log, nil, "", Comparison{}), time.Now(), nil)
+		m.parity.streaks[0].confirmed = true
+		got := m.Resync(facts.Snapshot{Log: facts.Known(facts.Log{Image: log}, "test", time.Now())}, nil)
+		if (len(got.Direct) > 0) != tt.direct || got.Repairs == tt.direct {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
