@@ -80,7 +80,11 @@ func detect(in *Input) []Problem {
 	}
 	for i := range found {
 		p := &found[i]
-		p.Cause = withKafkasError(in, *p)
+		if cause := withKafkasError(in, *p); cause != p.Cause {
+			if p.Cause = cause; !p.Transient && (p.disrupts || p.ID == NodeDown) { // the next start would meet the same error
+				p.Action = "If the quoted error has a lasting cause, such as a permission or a disk, fix that first. " + p.Action
+			}
+		}
 		p.Severity, p.Nodes = cmp.Or(p.Severity, SeverityNone), sampleIDs(p.Nodes)
 		// There is room for an error that ends with its remedy, and for the place that it names.
 		p.Cause = sanitize.Brief(p.Cause, sanitize.MaxCauseBytes+sanitize.MaxLineBytes)

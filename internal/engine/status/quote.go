@@ -38,34 +38,45 @@ func withKafkasError(in *Input, p Problem) string {
 		holder, _ := in.Snapshot.Holder.Get()
 		nodes = slices.Concat(nodes, cluster.IDs(in.Inventory.Controllers), []int32{holder.ID})
 	}
-	quote := ""
-	if id, e, found := firstNewError(in, nodes, since); found && !strings.Contains(p.Cause, e.Text) {
-		quote = fmt.Sprintf("%s logged “%s”", nodeList(*in, []int32{id}), truncateReason(e.Text))
-	}
+	var quotes []string
 	if canary, _ := in.Snapshot.CanaryStats.Get(); ofCanary && canary.LastError.Last.After(since) {
-		quote = strings.TrimSuffix("the canary got “"+truncateReason(canary.LastError.Text)+"”; "+quote, "; ")
+		quotes = append(quotes, "the canary got “"+truncateReason(canary.LastError.Text)+"”")
 	}
-	if quote == "" {
+	for _, e := range newErrors(in, nodes, since) {
+		if !strings.Contains(p.Cause, e.Text) {
+			quotes = append(quotes, fmt.Sprintf("%s logged “%s”", nodeList(*in, []int32{e.node}), truncateReason(e.Text)))
+		}
+	}
+	if len(quotes) == 0 {
 		return p.Cause
 	}
-	return humanize.Sentences(quote, humanize.Capitalize(p.Cause))
+	return humanize.Sentences(strings.Join(quotes, "; "), humanize.Capitalize(p.Cause))
 }
 
-// firstNewError prefers an error that persists or has ended its process, because a starting node
-// logs some that pass.
-func firstNewError(in *Input, nodes []int32, since time.Time) (node int32, first facts.LoggedError, found bool) {
-	firstMatters := false
+type nodeError struct {
+	facts.LoggedError
+	node int32
+}
+
+// newErrors returns the first new error. If it has passed, the first one that persists or has ended
+// its process follows: either can be the cause.
+func newErrors(in *Input, nodes []int32, since time.Time) []nodeError {
+	var all []nodeError
 	for _, id := range nodes {
 		logged, _ := in.Snapshot.Errors[id].Get()
-		running, _ := in.Snapshot.Running[id].Get()
 		for _, e := range logged {
-			recurs := e.Last.Sub(e.First) > noticeAfter && in.Snapshot.Errors[id].Begun().Sub(e.Last) < errorRepeats
-			matters := recurs || !running
-			better := !found || matters && !firstMatters || matters == firstMatters && e.First.Before(first.First)
-			if better && e.First.After(since) {
-				node, first, found, firstMatters = id, e, true, matters
+			if e.First.After(since) {
+				all = append(all, nodeError{e, id})
 			}
 		}
 	}
-	return node, first, found
+	slices.SortStableFunc(all, func(a, b nodeError) int { return a.First.Compare(b.First) })
+	lasting := slices.IndexFunc(all, func(e nodeError) bool {
+		running, _ := in.Snapshot.Running[e.node].Get()
+		return !running || e.Last.Sub(e.First) > noticeAfter && in.Snapshot.Errors[e.node].Begun().Sub(e.Last) < errorRepeats
+	})
+	if lasting > 0 && all[lasting].Text != all[0].Text {
+		return []nodeError{all[0], all[lasting]}
+	}
+	return all[:min(len(all), 1)]
 }

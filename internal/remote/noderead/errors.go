@@ -24,6 +24,8 @@ var (
 	routineError = regexp.MustCompile(`Connection (to .*(failed\.$|disconnected)|reset|refused|timed out)|Broken pipe|Unable to read additional data|\[AssignmentsManager |` +
 		`Failed to elect leader|TimeoutException|` + cluster.HoldTopic + `|\b(Disconnect|Interrupted|ClosedChannel|ClosedByInterrupt|NotController|ControllerMoved|` +
 		`StaleBrokerEpoch|BrokerIdNotRegistered|DuplicateBrokerRegistration|NotLeader|NotLeaderOrFollower|FencedLeaderEpoch|UnknownTopicOrPartition|UnknownTopicId)Exception`)
+	// A server's log has the cause of such a response.
+	unexplained   = regexp.MustCompile(`UNKNOWN_SERVER_ERROR|UnknownServerException`)
 	serverStarted = regexp.MustCompile(`\[KafkaServer id=\d+\] started|\] Kafka Server started`)
 	digits        = regexp.MustCompile(`\d+`)
 )
@@ -65,13 +67,15 @@ func (l ServerLog) Errors(now time.Time) (found []facts.LoggedError) {
 		if serverStarted.MatchString(message) { // it has overcome the earlier errors
 			entries = nil
 		}
-		if level := entryLevel.FindString(line); errorLevel.MatchString(level) {
+		// The migration driver logs its ZooKeeper errors as information.
+		if level := entryLevel.FindString(line); errorLevel.MatchString(level) || strings.Contains(message, "Encountered ZooKeeper error") {
 			entries, current = append(entries, entry{at: end, level: level, message: message}), len(entries)
 		}
 	}
 	for _, e := range entries {
 		text, age := cmp.Or(e.root, e.message), end.Sub(e.at)+l.Idle
-		if e.level == "WARN" && e.root == "" || routineError.MatchString(text) {
+		plainNotice := e.root == "" && (e.level == "WARN" || e.level == "INFO")
+		if plainNotice || routineError.MatchString(text) || unexplained.MatchString(text) {
 			continue
 		}
 		at := now.Add(-age)

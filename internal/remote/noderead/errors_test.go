@@ -17,9 +17,10 @@ java.lang.IllegalStateException: a line of a value
 [2027-01-04 03:00:01,000] WARN Connection to node 2 could not be established. (org.apache.kafka.clients.NetworkClient)
 [2027-01-04 03:00:02,000] WARN [ReplicaFetcher replicaId=1] Error in response for fetch request (kafka.server.ReplicaFetcherThread)
 java.io.IOException: Connection to 2 was disconnected before the response was read
+[2027-01-04 03:00:09,000] ERROR [RaftManager id=3001] Unexpected error UNKNOWN_SERVER_ERROR in VOTE response (org.apache.kafka.raft.KafkaRaftClient)
 [2027-01-04 03:00:10,000] ERROR [ControllerApis nodeId=3001] Unexpected error handling request {"password":"in the request"} (kafka.server.ControllerApis)
 org.apache.kafka.common.errors.AuthorizerNotReadyException
-[2027-01-04 03:00:20,000] WARN Encountered ZooKeeper error during event PollEvent. Will retry. (org.apache.kafka.metadata.migration.KRaftMigrationDriver)
+[2027-01-04 03:00:20,000] INFO Encountered ZooKeeper error during event PollEvent. Will retry. (org.apache.kafka.metadata.migration.KRaftMigrationDriver)
 org.apache.kafka.metadata.migration.MigrationClientException: failed
 	at kafka.zk.ZkMigrationClient.claim(ZkMigrationClient.scala:1)
 Caused by: org.apache.zookeeper.KeeperException$NoAuthException: KeeperErrorCode = NoAuth for /controller
