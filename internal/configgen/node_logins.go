@@ -112,3 +112,10 @@ func appendDistinct(logins []plainLogin, login plainLogin) []plainLogin {
 	}
 	return append(logins, login)
 }
+
+// EnforcesMigratedACLs reports whether a broker's authorizer uses the ACLs that Kafka migrates.
+func EnforcesMigratedACLs(file []byte) bool {
+	configs, _ := Values(file) // Kafka would not start with it
+	class := strings.TrimSpace(configs[AuthorizerKey])
+	return class == standardAuthorizer || class == aclAuthorizer && configs["authorizer.zookeeper.url"] == ""
+}

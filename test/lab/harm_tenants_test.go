@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"migrator/internal/engine/status"
@@ -157,5 +158,29 @@ func TestOutcomes_TopicsThatNoBrokerReceivedAreCriticalAndRepaired(t *testing.T)
 	op.followOfferedRestart()
 	if left := missing(); len(left) > 0 {
 		t.Errorf("the brokers still lack %v", left)
+	}
+}
+
+// Dual write updates the znode, but no broker is notified, so the two stores match.
+func TestOutcomes_ARevokedACLThatBrokersStillEnforceIsCritical(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	all := startTenants(t, lab.Options{})
+	op := all.op
+	op.drive(4*time.Minute, complete(cluster.Load))
+	op.setZnodeACL("/kafka-acl-changes", zk.PermRead|zk.PermAdmin)
+	_, err := all.admin.DeleteACLs(t.Context(), tenantACL("app-1"))
+	all.check(err)
+	op.awaitCondition("broker-metadata-stale")
+	op.setZnodeACL("/kafka-acl-changes", zk.PermAll)
+	for _, id := range op.c.BrokerIDs() {
+		op.await("the restart is offered", func(s status.Status) bool { node, offered := s.OfferedRestart(); return offered && node == id })
+		op.approveNodePlan("restart", "--node", fmt.Sprint(id))
+	}
+	op.await("the cluster is healthy", func(s status.Status) bool { return s.RunStatus == status.NeedsApproval && !s.Critical() })
+	for _, address := range op.c.Bootstrap() {
+		if view, err := describeThrough(t.Context(), address, nil); err != nil || view.acls["app-1"] || !view.acls["app-2"] {
+			t.Errorf("ACLs at %s: %v, %v", address, view.acls, err)
+		}
 	}
 }

@@ -175,27 +175,29 @@ func TestOutcomes_BrokersThatCannotLogInToTheControllerAreCritical(t *testing.T)
 	nightly(t)
 	t.Parallel()
 	op := startWithControllerLogin(t)
-	controllers := op.c.ControllerIDs()
-	restartWith := func(old, with string) { // the files are then restored, so that only the outcome shows the fault
-		op.kill()
-		originals := op.files(controllers)
-		op.stopsAll(controllers)
-		for id, content := range originals {
-			write(t, op.c.PropertiesPath(id), strings.ReplaceAll(content, old, with))
-		}
-		startAndWait(t, op.c, nodeNames(controllers)...)
-		for id, content := range originals {
-			write(t, op.c.PropertiesPath(id), content)
-		}
-		op.start()
-	}
-	restartWith(password("node"), "a-rotated-password")
-	s := op.awaitCondition("broker-cut-off")
-	if !slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return strings.Contains(p.Cause, "Invalid username or password") }) {
-		t.Errorf("the status does not quote Kafka's error: %+v", s.Problems)
-	}
-	restartWith("", "")
+	op.restartControllersWith(password("node"), "a-rotated-password")
+	op.awaitCondition("broker-cut-off")
+	op.awaitQuote("Invalid username or password")
+	op.restartControllersWith("", "")
 	op.await("the cluster recovers", func(s status.Status) bool { return complete(cluster.Load)(s) && !s.Critical() })
+}
+
+// restartControllersWith replaces a text in their files for one start. The files are then restored,
+// so that only the outcome shows the fault.
+func (op *operator) restartControllersWith(old, with string) {
+	op.t.Helper()
+	op.kill()
+	controllers := op.c.ControllerIDs()
+	originals := op.files(controllers)
+	op.stopsAll(controllers)
+	for id, content := range originals {
+		write(op.t, op.c.PropertiesPath(id), strings.ReplaceAll(content, old, with))
+	}
+	startAndWait(op.t, op.c, nodeNames(controllers)...)
+	for id, content := range originals {
+		write(op.t, op.c.PropertiesPath(id), content)
+	}
+	op.start()
 }
 
 // awaitCondition logs how long the condition took, and what the operator sees.
@@ -269,11 +271,7 @@ func TestLongConfigValue_StatusQuotesKafkasError(t *testing.T) {
 	op.drive(4*time.Minute, func(status.Status) bool { return len(op.inMode(cluster.ZKMigrating)) == 1 })
 	op.throttleReplicas("orders", 38_000)
 	op.unplant(cluster.HoldZnode)
-	op.await("the status quotes Kafka's error", func(s status.Status) bool {
-		lead, _ := s.Lead()
-		return strings.Contains(lead.Cause, "'value' field is too long to be serialized")
-	})
-	t.Log(op.must("status", op.name))
+	op.awaitQuote("'value' field is too long to be serialized")
 }
 
 // throttleReplicas writes a list of about this size, as tools that use ZooKeeper do.

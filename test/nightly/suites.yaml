@@ -371,8 +371,12 @@ suites:
       - TestLongConfigValue_BlocksPreflightAndTheTakeover
       - TestLongConfigValue_StatusQuotesKafkasError
       - TestOutcomes_ABrokerWithoutLoginsIsCriticalAndGetsNoLeaders
+      - TestOutcomes_ARevokedACLThatBrokersStillEnforceIsCritical
       - TestOutcomes_BrokersThatCannotLogInToTheControllerAreCritical
       - TestOutcomes_TopicsThatNoBrokerReceivedAreCriticalAndRepaired
+      - TestQuote_AuthorizerThatIsNeverReady
+      - TestQuote_NoAuthOfTheActiveController
+      - TestQuote_TheFailedDiskOfABrokerThatExits
       - TestRestart_NamesThePartitionsThatAnAcceptedMinISRAffects
       - TestRetry_ContinuesARevertWhoseControllersStoppedLate
       - TestRevert_WithoutAJournalKeepsAnAcceptedRetention

@@ -19,6 +19,9 @@ const (
 	partitionsPerBroker  = 1000
 	partitionsPerCluster = 50_000
 	usersPerBroker       = 50
+	// A broker can only be asked for all ACLs, so many of them are checked less often.
+	maxACLs        = 20_000
+	aclsPerCluster = 50_000
 )
 
 // expected is a sample of what the controller had acknowledged at one time.
@@ -26,6 +29,7 @@ type expected struct {
 	at     time.Time
 	topics map[string]kafkaread.TopicVersion
 	logins facts.ScramUsers
+	acls   map[string]bool // nil unless they are due
 	// controller is set if it is a broker. The others do not name a KRaft controller.
 	controller *int32
 }
@@ -66,7 +70,7 @@ func logRules(s *facts.Snapshot) bool {
 // sample replaces the expectation. What a broker has lacked stays in it with its old version, so
 // that a lack lasts only if one and the same change does not arrive.
 func (p *prober) sample(s *facts.Snapshot, r *round, brokers int) {
-	lacking := map[facts.LackKind]map[string]bool{facts.LacksMetadata: {}, facts.LacksLogin: {}, facts.LacksController: {}}
+	lacking := map[facts.LackKind]map[string]bool{facts.LacksMetadata: {}, facts.LacksLogin: {}, facts.LacksController: {}, facts.LacksACL: {}}
 	for _, f := range p.last {
 		probe, _ := f.Get()
 		for _, lack := range probe.Lacks {
@@ -94,6 +98,10 @@ func (p *prober) sample(s *facts.Snapshot, r *round, brokers int) {
 		holder, _ := s.Holder.Get()
 		next.controller = &holder.ID
 	}
+	if log, known := s.Log.Get(); known && logRules(s) && (len(lacking[facts.LacksACL]) > 0 || s.Begun.After(p.aclsDue)) {
+		next.acls = log.Image.ACLs(maxACLs)
+		p.aclsDue = s.Begun.Add(probeEvery * time.Duration(len(next.acls)*brokers/aclsPerCluster))
+	}
 	p.expected = next
 }
 
@@ -114,8 +122,9 @@ func (p *prober) sampleLogins(image kraftlog.Image, urgent map[string]bool) fact
 	return sample
 }
 
-// lacks compares one broker's answers with the sample. logins is nil if it was not asked for them.
-func (e expected) lacks(view kafkaread.TopicView, logins facts.ScramUsers) (out []facts.Lack) {
+// lacks compares one broker's answers with the sample.
+func (e expected) lacks(answer probeAnswer) (out []facts.Lack) {
+	view, logins := answer.view, answer.logins
 	if e.controller != nil && view.Controller != *e.controller {
 		out = append(out, facts.Lack{Kind: facts.LacksController, Name: fmt.Sprint("broker ", *e.controller)})
 	}
@@ -129,6 +138,23 @@ func (e expected) lacks(view kafkaread.TopicView, logins facts.ScramUsers) (out 
 			out = append(out, facts.Lack{Kind: facts.LacksLogin, Name: user, Mechanism: mechanism})
 		}
 	}
+	if answer.acls != nil {
+		for _, acl := range symmetricDifference(e.acls, answer.acls) {
+			out = append(out, facts.Lack{Kind: facts.LacksACL, Name: acl})
+		}
+	}
+	return out
+}
+
+func symmetricDifference(a, b map[string]bool) (out []string) {
+	for _, set := range []map[string]bool{a, b} {
+		for member := range set {
+			if a[member] != b[member] {
+				out = append(out, member)
+			}
+		}
+	}
+	slices.Sort(out)
 	return out
 }
 

@@ -20,6 +20,7 @@ func openBrokers(b *kafkaread.Brokers) brokersSource {
 		hidden:         b.Hidden,
 		absentAt:       b.AbsentAt,
 		topicsAt:       b.TopicsAt,
+		aclsAt:         b.ACLsAt,
 		avoid:          b.Avoid,
 		minISR:         b.MinISR,
 		logSizes:       b.LogSizes,

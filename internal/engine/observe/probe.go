@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kafkaread"
@@ -22,13 +23,16 @@ const (
 type prober struct {
 	topics, users sampler
 	expected      expected
+	aclsDue       time.Time
 	last          map[int32]facts.Fact[facts.Probe]
 	scram         map[int32]facts.Fact[facts.ScramUsers]
 }
 
 type probeAnswer struct {
-	view   kafkaread.TopicView
+	view kafkaread.TopicView
+	// These are nil if the broker was not asked for them.
 	logins facts.ScramUsers
+	acls   map[string]bool
 }
 
 // probeBrokers asks the responding brokers that are due, and keeps the last result of the others.
@@ -54,7 +58,7 @@ func (o *Observer) probeBrokers(ctx context.Context, s *facts.Snapshot, r *round
 		probe, _ := last.Get()
 		awaited := len(probe.Lacks) > 0 || slices.Contains(want.Restarting, n.ID)
 		if !last.Known() || last.Begun().Before(p.expected.at) || awaited && s.Begun.Sub(last.Begun()) >= probeSoon {
-			reads = append(reads, o.probeRead(n, mode, r))
+			reads = append(reads, o.probeRead(s, n, mode, r))
 		} else {
 			s.Probes[n.ID], s.Scram[n.ID] = last, p.scram[n.ID]
 		}
@@ -63,8 +67,9 @@ func (o *Observer) probeBrokers(ctx context.Context, s *facts.Snapshot, r *round
 	p.last, p.scram = s.Probes, s.Scram
 }
 
-func (o *Observer) probeRead(n cluster.Node, mode cluster.Mode, r *round) read {
+func (o *Observer) probeRead(s *facts.Snapshot, n cluster.Node, mode cluster.Mode, r *round) read {
 	sample := o.prober.expected
+	file, _ := s.Files[n.ID].Get()
 	set := func(s *facts.Snapshot, f facts.Fact[probeAnswer]) { o.noteProbe(s, n, f) }
 	return o.atBroker(r, n, question(o, "metadata and logins of "+n.Name(), set, func(ctx context.Context) (a probeAnswer, err error) {
 		address, err := o.brokerAddress(n)
@@ -74,6 +79,9 @@ func (o *Observer) probeRead(n cluster.Node, mode cluster.Mode, r *round) read {
 		// In a ZooKeeper mode, the broker would only read the znodes, which the gate parity compares.
 		if err == nil && mode == cluster.KRaft && len(sample.logins) > 0 {
 			a.logins, err = o.sources.brokers.scram(ctx, address, slices.Collect(maps.Keys(sample.logins)))
+		}
+		if err == nil && sample.acls != nil && configgen.EnforcesMigratedACLs(file.Content) {
+			a.acls, err = o.sources.brokers.aclsAt(ctx, address)
 		}
 		return a, err
 	}))
@@ -91,7 +99,7 @@ func (o *Observer) noteProbe(s *facts.Snapshot, n cluster.Node, f facts.Fact[pro
 	for _, lack := range earlier.Lacks {
 		since[facts.Lack{Kind: lack.Kind, Name: lack.Name, Mechanism: lack.Mechanism}] = lack.Since
 	}
-	probe, outdated := facts.Probe{Lacks: o.prober.expected.lacks(answer.view, answer.logins)}, false
+	probe, outdated := facts.Probe{Lacks: o.prober.expected.lacks(answer)}, false
 	for i, lack := range probe.Lacks {
 		probe.Lacks[i].Since = cmp.Or(since[lack], f.Begun())
 		outdated = outdated || f.Begun().Sub(probe.Lacks[i].Since) >= probeEvery

@@ -48,6 +48,7 @@ type brokersSource struct {
 	hidden         func(ctx context.Context, topics []string) (hidden, absent []string, err error)
 	absentAt       func(ctx context.Context, host string, port int, topics []string) ([]string, error)
 	topicsAt       func(ctx context.Context, address string, topics []string) (kafkaread.TopicView, error)
+	aclsAt         func(ctx context.Context, address string) (map[string]bool, error)
 	avoid          func(address string)
 	minISR         func(ctx context.Context, topics []string) (minISRs, error)
 	reassigning    func(context.Context) ([]facts.Reassignment, error)

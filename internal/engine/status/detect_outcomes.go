@@ -95,3 +95,15 @@ func describeStaleMetadata(in *Input, p Problem, first gates.Impairment) Problem
 		return p.running("A controller failover repairs this, but is not safe now. Check the quorum with %s.", quorumAct(in))
 	}
 }
+
+func describeStaleACLs(in *Input, p Problem, first gates.Impairment) Problem {
+	p.Headline = nodesAre(in, p.Nodes) + " enforcing other ACLs than the controller has acknowledged."
+	if failing(in, gates.Parity) { // a ZooKeeper-mode broker would only load the difference again
+		return p.running("First resolve the differences that %s lists.", compareAct(in))
+	}
+	p.Action = fmt.Sprintf("Restart broker %d, so that it loads all ACLs again.", first.Broker)
+	if mode, _ := in.Snapshot.Mode(cluster.Node{ID: first.Broker, Role: cluster.Broker}).Get(); mode != cluster.KRaft {
+		p.Action = "Check that the controllers may create znodes under /kafka-acl-changes and /kafka-acl-extended-changes. " + p.Action
+	}
+	return p.offeringRestart(in, first.Broker)
+}

@@ -12,13 +12,15 @@ const (
 	LacksMetadata   LackKind = "metadata"
 	LacksController LackKind = "controller"
 	LacksLogin      LackKind = "login"
+	// LacksACL is an ACL that the broker lacks, or still has after its deletion.
+	LacksACL LackKind = "acl"
 )
 
 // Lack is one thing that a broker does not have. A change takes a moment to arrive, so a new
 // lack is no fault yet.
 type Lack struct {
 	Kind LackKind
-	// Name is a topic, a user, or the active controller.
+	// Name is a topic, a user, an ACL, or the active controller.
 	Name string
 	// Mechanism is that of a SCRAM credential.
 	Mechanism string `json:",omitempty"`

@@ -146,3 +146,25 @@ func (s Settings) Oversized() (out []string) {
 	slices.Sort(out)
 	return out
 }
+
+// ACLText describes one ACL, whose types have the codes of Kafka's protocol.
+func ACLText(resource int8, name string, prefixed bool, principal, host string, operation, permission int8) string {
+	return RulesOf(resourceName(resource), name, prefixed).Name + ": " + Rule(principal, permissionName(permission), operationName(operation), host)
+}
+
+// ACLs returns the set of all ACLs in the form of ACLText, or nil if there are more than limit.
+func (i Image) ACLs(limit int) map[string]bool {
+	all := map[string]bool{}
+	for of, rules := range i.Carried {
+		if of.Kind != ACL {
+			continue
+		}
+		for rule := range rules {
+			all[of.Name+": "+rule] = true
+		}
+		if len(all) > limit {
+			return nil
+		}
+	}
+	return all
+}

@@ -35,7 +35,7 @@ func judgeBrokersHealthy(l *look) {
 			l.bad(fmt.Sprintf("%s of broker %d", i.Kind, i.Broker), "%s", i.Text)
 		}
 	}
-	l.pass("each running broker follows the active controller, and has the sampled topics and credentials")
+	l.pass("each running broker follows the active controller, and has the sampled topics, ACLs and credentials")
 }
 
 func judgeScramLoaded(l *look) {

@@ -77,6 +77,7 @@ func impairmentsOfProbe(n cluster.Node, f facts.Fact[facts.Probe]) (out []Impair
 		{facts.LacksController, "%s does not know that the controller is %s"},
 		{facts.LacksLogin, "%s has no SCRAM credential for %s"},
 		{facts.LacksMetadata, "%s does not have the current state of topic %s"},
+		{facts.LacksACL, "%s has missed the creation or deletion of the ACL of %s"},
 	} {
 		all := slices.DeleteFunc(slices.Clone(probe.Lacks), func(lack facts.Lack) bool { return lack.Kind != check.kind })
 		lasting := slices.DeleteFunc(slices.Clone(all), func(lack facts.Lack) bool { return f.Begun().Sub(lack.Since) < lackGrace })
