@@ -52,6 +52,8 @@ func WhyNotRestart(s record.State, in Situation, busy bool) string {
 		return "approve the plan that adopts the cluster first"
 	case s.Scheduled != nil || s.Agreed != nil:
 		return "an approval is waiting: run " + cmdline.For(in.Migration, "migrator migration withdraw").Code() + " first"
+	case s.Restarting() && WhyNotAbandon(s, in.Snapshot) == "":
+		return "the plan " + s.Run.Plan.Called() + " must end first; if it waits for this restart, end it with " + cmdline.For(in.Migration, "migrator migration abandon").Code()
 	case uninterruptible, s.Reverting() && len(s.Down) > 0:
 		return "the plan " + s.Run.Plan.Called() + " must end first"
 	case busy, s.Section() != plan.NoSection, step.Kind == plan.Provision, starting(s, in):

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
@@ -17,7 +18,7 @@ var brokersToDo = advice{"Kafka does not start the metadata migration until ever
 const BrokersRegistered = "brokers-registered" // every broker, in migration mode, in both registries
 
 var brokersRegisteredGate = availability(BrokersRegistered, "MIG131", "Every broker is in migration mode and registered in both ZooKeeper and KRaft.",
-	"Not every broker has registered for the metadata migration.", judgeBrokersRegistered, NoControllerFault)
+	"Not every broker is registered in both ZooKeeper and KRaft.", judgeBrokersRegistered, NoControllerFault)
 
 func judgeBrokersRegistered(l *look) {
 	l.todo = brokersToDo
@@ -56,6 +57,9 @@ func (l *look) brokersReady(brokers []cluster.Node) {
 	r.observers = byID(r.leader.Observers)
 	if !okIDs || !okLog || !okLeader {
 		return
+	}
+	if r.image.Rules() {
+		l.todo = advice{"A broker registers when it starts.", "Start a broker that is down. Restart one that has lost its znode with " + cmdline.For(l.migration(), "migrator node restart --node ID").Code() + ". " + brokersToDo.action}
 	}
 	for _, n := range brokers {
 		if l.deadFor(n, r) {

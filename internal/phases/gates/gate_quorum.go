@@ -201,7 +201,7 @@ func judgeMetadataVersion(l *look) {
 	for _, n := range l.controllers() {
 		api, ok := use(l, n.Name()+"'s ApiVersions", l.v.Snapshot.API[n.ID])
 		switch {
-		case !ok:
+		case !ok, !l.v.Snapshot.Log.Known(): // without a leader, a controller reports the lowest level
 		case api.MetadataVersion == nil:
 			l.bad("", "%s reports no finalized metadata.version", n.Name())
 		case *api.MetadataVersion != *want:
