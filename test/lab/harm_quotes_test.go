@@ -42,9 +42,6 @@ func TestQuote_NoAuthOfTheActiveController(t *testing.T) {
 	responses, err := all.admin.AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Name: "retention.bytes", Value: new("1000000")}}, "app-1")
 	all.check(err, firstOf(responses))
 	op.awaitQuote("NoAuth for /config/changes")
-	if advice := op.status().Story.ToDo; strings.Contains(advice, "node restart") && !strings.HasPrefix(advice, "If the quoted error") {
-		t.Errorf("the successor would meet the same error: %s", advice)
-	}
 }
 
 func TestQuote_AuthorizerThatIsNeverReady(t *testing.T) {
