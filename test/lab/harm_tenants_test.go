@@ -2,6 +2,7 @@ package lab_test
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"sync"
 	"testing"
@@ -26,10 +27,12 @@ func withSCRAMListener(o lab.Options) lab.Options {
 	return o
 }
 
-// withShortSnapshots makes a snapshot interval pass in five seconds instead of an hour.
+// withShortSnapshots makes a snapshot interval pass in five seconds instead of an hour, and the
+// controllers' retention in 30 seconds instead of a week.
 func withShortSnapshots(o lab.Options) lab.Options {
 	const interval = "metadata.log.max.snapshot.interval.ms=5000"
-	o.ExtraBroker, o.ExtraController = append(o.ExtraBroker, interval), append(o.ExtraController, interval)
+	o.ExtraBroker = append(o.ExtraBroker, interval)
+	o.ExtraController = append(o.ExtraController, interval, "metadata.max.retention.ms=30000", "metadata.log.segment.ms=10000")
 	return o
 }
 
@@ -62,15 +65,31 @@ func (op *operator) outlastSnapshots() {
 	op.until("every controller has written snapshots", time.Minute, func() bool { return offset() > from+80 })
 }
 
+// outlastRetention restarts the service when the controllers have deleted the records so far, which
+// makes those records as old for migrator as the hours would. The brokers still have them.
+func (op *operator) outlastRetention() {
+	op.t.Helper()
+	offset := observedFact[struct{ HighWatermark int64 }](op, "Log").HighWatermark
+	for _, id := range op.c.ControllerIDs() {
+		dir, _ := op.property(id, "log.dirs")
+		op.until("the old segments are deleted", 3*time.Minute, func() bool {
+			segments, _ := filepath.Glob(filepath.Join(dir, "__cluster_metadata-0", "*.log")) // the pattern is valid
+			return offset > 0 && len(segments) > 0 && filepath.Base(segments[0]) > fmt.Sprintf("%020d.log", offset)
+		})
+	}
+	op.kill()
+	op.start()
+	op.drive(time.Minute, complete(cluster.Load))
+}
+
 func TestScramReplay_ABrokerFromZooKeeperModeKeepsItsLogins(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	all := startTenants(t, withShortSnapshots(lab.Options{}))
 	op := all.op
 	op.drive(4*time.Minute, complete(cluster.Load))
-	op.outlastSnapshots()
+	op.outlastRetention()
 	all.deleteUsers("app-7") // the first of the ten in a Java HashMap
-	op.outlastSnapshots()
 	all.drive(func(s status.Status) bool { return len(s.BrokersIn(cluster.KRaft)) == 1 })
 	op.must("pause", op.name)
 	all.await(func(s status.Status) bool { return s.RunStatus == status.Paused })

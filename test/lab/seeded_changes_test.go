@@ -71,8 +71,7 @@ type days struct {
 
 func startDays(t *testing.T, seed uint64) *days {
 	c := startCluster(t, withShortSnapshots(withSCRAMListener(lab.Options{ExtraBroker: append(shortBrokerSession(), "log.retention.hours=168",
-		"log.initial.task.delay.ms=500", "log.retention.check.interval.ms=2000", "auto.create.topics.enable=false", "connection.failed.authentication.delay.ms=0"),
-		ExtraController: []string{"metadata.max.retention.ms=30000", "metadata.log.segment.ms=10000"}})))
+		"log.initial.task.delay.ms=500", "log.retention.check.interval.ms=2000", "auto.create.topics.enable=false", "connection.failed.authentication.delay.ms=0")})))
 	o := payments()
 	o.Soak, o.MaxUnavailable = "5s", "1m"
 	d := &days{operator: newOperator(t, c, o), admin: adminOf(t, c), random: rand.New(rand.NewPCG(seed, 0)), events: newDeck(seed, 1, allChanges()),
