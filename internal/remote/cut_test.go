@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -191,4 +192,19 @@ func cutTail(t *testing.T, name string, renamed bool, at int, cut cut) bool {
 		t.Fatalf("%s: %d bytes, want %d: %q", name, len(got), len(then), got)
 	}
 	return !reached
+}
+
+func TestWriteFile_KeepsTheFileWhenTheConfirmationFails(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "server.properties")
+	put(t, path, "a=1\n", 0o600)
+	replaced := errors.New("another service holds the lock")
+	var prepared []string
+	err := operations[argvFiles]{argvFiles{on: &tools{}}}.WriteFile(t.Context(), path, []byte("a=2\n"), WriteOptions{Expect: Expect{SHA256: Sum([]byte("a=1\n"))},
+		Confirm: func(context.Context) error {
+			prepared, _ = filepath.Glob(filepath.Join(filepath.Dir(path), asidePrefix("server.properties")+"*"))
+			return replaced
+		}})
+	if got, _ := os.ReadFile(path); !errors.Is(err, replaced) || string(got) != "a=1\n" || len(prepared) != 1 {
+		t.Errorf("%v: the file is %q, and %q were prepared before the confirmation", err, got, prepared)
+	}
 }

@@ -122,6 +122,16 @@ type WriteOptions struct {
 	Mode   fs.FileMode // of a new file; 0 means 0640
 	// BackupOnly ends the write after the backup, which needs the same permissions and attributes.
 	BackupOnly bool
+	// Confirm runs immediately before the file is replaced, and its error cancels the write. It may be nil.
+	Confirm func(context.Context) error
+}
+
+// Confirmed runs Confirm.
+func (o WriteOptions) Confirmed(ctx context.Context) error {
+	if o.Confirm == nil {
+		return nil
+	}
+	return o.Confirm(ctx)
 }
 
 // Info describes a path, after following symbolic links.

@@ -191,7 +191,7 @@ func (p *Pod) WriteFile(ctx context.Context, path string, data []byte, options W
 		if got != options.Expect.SHA256 {
 			return "", &ChangedError{Path: path, Want: options.Expect.SHA256, Got: got}
 		}
-		return BackupPath(path, got), nil
+		return BackupPath(path, got), options.Confirmed(ctx)
 	}))
 }
 

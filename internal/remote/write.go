@@ -177,7 +177,7 @@ func (w *writing) swap(ctx context.Context, aside string) error {
 	if _, err := w.meets(ctx, again); err != nil {
 		return err
 	}
-	if err := ctx.Err(); err != nil {
+	if err := cmp.Or(w.options.Confirmed(ctx), ctx.Err()); err != nil {
 		return err
 	}
 	return w.on.rename(ctx, aside, w.target)

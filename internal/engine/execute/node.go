@@ -126,7 +126,7 @@ func (e *Executor) write(ctx context.Context, t Task) (Result, error) {
 	if t.Action.Before == "" {
 		expect = remote.Expect{Absent: true}
 	}
-	inPlace, err := replaceFile(ctx, node, t.Action.Path, data, remote.WriteOptions{Expect: expect})
+	inPlace, err := replaceFile(ctx, node, t.Action.Path, data, remote.WriteOptions{Expect: expect, Confirm: t.requireLock})
 	switch {
 	case inPlace:
 		return Result{Detail: "already in place"}, e.deliver(ctx, t, n, node, data)

@@ -75,20 +75,29 @@ func requireStopped(ctx context.Context, t Task, n config.Node, node remote.Node
 	}
 	var running bool
 	err := persist(ctx, func() (err error) { running, _, err = looked(ctx, n, node); return err })
-	// This process may have been suspended since it began the action, and its successor may have undone the step.
-	if err == nil && !running && t.ConfirmLock != nil {
-		if err = t.ConfirmLock(ctx); err != nil {
-			return fmt.Errorf("%w: %w", ErrNotBegun, err)
-		}
-	}
-	if err != nil || !running {
+	if err != nil {
 		return err
+	}
+	if !running {
+		return t.requireLock(ctx)
 	}
 	// A write whose outcome was lost must be completed: the gates would not expect its content.
 	if now, err := node.ReadFile(ctx, t.Action.Path); t.Action.Kind == plan.Write && t.Try > 1 && err == nil && remote.Sum(now) == t.Action.After {
 		return nil
 	}
 	return fmt.Errorf("%w: %s has been started again since its stop", ErrNotBegun, label(n))
+}
+
+// requireLock repeats the check that preceded the action. This process may have been suspended since
+// then, and its successor may have undone the step.
+func (t Task) requireLock(ctx context.Context) error {
+	if t.ConfirmLock == nil {
+		return nil
+	}
+	if err := t.ConfirmLock(ctx); err != nil {
+		return fmt.Errorf("%w: %w", ErrNotBegun, err)
+	}
+	return nil
 }
 
 // runsAlready keeps a start command from restarting a node, as `docker compose up` would after

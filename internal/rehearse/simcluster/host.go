@@ -1,6 +1,7 @@
 package simcluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -145,7 +146,7 @@ func (h host) WriteFile(ctx context.Context, name string, data []byte, o remote.
 	if o.BackupOnly {
 		return h.send(ctx, request{name: "back-up-" + path.Base(name)}, func(n *node) error { n.keepCopy(); return nil })
 	}
-	if err := sleep.For(ctx, writeTime); err != nil {
+	if err := cmp.Or(sleep.For(ctx, writeTime), o.Confirmed(ctx)); err != nil {
 		return err
 	}
 	return h.send(ctx, request{name: "write-" + path.Base(name), changes: true}, func(n *node) error {
