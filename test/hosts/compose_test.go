@@ -119,7 +119,8 @@ func TestCompose_BitnamiWithAliasesAndSASL(t *testing.T) {
 
 	m.on("ops", "cd "+dir, "mv compose.yaml.whole compose.yaml", `sed -i.whole '/^  kafka-1:/a\    command: [sh, -c, "echo no license; exit 7"]' compose.yaml`)
 	m.migrator(0, "retry", "payments")
-	blocked := m.drive(5*time.Minute, blockedIn(plan.NodeRestore))
+	// The failed start blocks the plan for one poll before the restoration begins.
+	blocked := m.driveWith(5*time.Minute, blockedIn(plan.NodeRestore), func(status.Status) {})
 	if !strings.Contains(blocked.Detail, "(exit code 7)") || !strings.Contains(blocked.Detail, "no license") {
 		t.Errorf("the status lacks the container's exit code or its output: %s", blocked.Detail)
 	}
