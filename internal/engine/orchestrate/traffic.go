@@ -141,5 +141,5 @@ func (l *trafficLog) saveBaseline(now time.Time) (sha string) {
 }
 
 func sameIncident(a, b traffic.Incident) bool {
-	return a.Application == b.Application && a.Since.Equal(b.Since) && a.Open() == b.Open()
+	return a.Application == b.Application && a.Since.Equal(b.Since) && a.Ended == b.Ended && a.Dismissed == b.Dismissed
 }

@@ -49,11 +49,14 @@ func (w *Watch) Restore(baseline []Steady, incidents []Incident) {
 		}
 	}
 	for _, i := range incidents {
-		if w.incidents[incidentKey{i.Application, i.Rewound}] = i; i.Open() && !i.Rewound {
+		if w.incidents[incidentKey{i.Application, i.Rewound}] = i; !i.Ended && !i.Rewound {
 			if i.Kind == Topic {
 				i.Partition -= wholeTopic
 			}
-			restore(i.Application, i.Topic, i.Partition).stopped = true
+			s := restore(i.Application, i.Topic, i.Partition)
+			if s.stopped = true; i.Dismissed {
+				*s = stream{dismissed: true}
+			}
 		}
 	}
 	w.summarize()

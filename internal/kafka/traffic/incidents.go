@@ -2,6 +2,7 @@ package traffic
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 )
@@ -73,7 +74,8 @@ func (w *Watch) reportStall(id Application, suspects []suspect, r reading, isNoJ
 	}
 }
 
-// Dismiss closes the incidents with these subjects. The application's other partitions stay watched.
+// Dismiss ends the warnings of the incidents with these subjects. Each incident lasts until its
+// application continues, and the application's other partitions stay watched.
 func (w *Watch) Dismiss(subjects map[string]bool) {
 	changed := false
 	for key, i := range w.incidents {
@@ -85,6 +87,7 @@ func (w *Watch) Dismiss(subjects map[string]bool) {
 		for s := range w.apps[i.Application].steadyStreams {
 			if s.stopped && !i.Rewound {
 				s.endRun()
+				s.dismissed = true
 			}
 		}
 	}
@@ -95,7 +98,7 @@ func (w *Watch) Dismiss(subjects map[string]bool) {
 
 func (w *Watch) summarize() {
 	out := Summary{Learning: w.last.Sub(w.first) < learningTime}
-	confirmed, stopped := map[Application]time.Time{}, map[Application]bool{}
+	confirmed, stopped, dismissed := map[Application]time.Time{}, map[Application]bool{}, map[Application]bool{}
 	for id, app := range w.apps {
 		if app.denied {
 			out.Denied++
@@ -107,9 +110,10 @@ func (w *Watch) summarize() {
 			if earliest, seen := confirmed[id]; !app.denied && (!seen || s.confirmed.Before(earliest)) {
 				confirmed[id] = s.confirmed
 			}
-			if s.stopped {
-				stopped[id] = true
-			}
+		}
+		for s := range app.streams {
+			stopped[id] = stopped[id] || s.stopped
+			dismissed[id] = dismissed[id] || s.dismissed
 		}
 		if proven := w.provenSince(app); id.Kind == Group && proven.Before(confirmed[id]) {
 			confirmed[id] = proven
@@ -118,7 +122,10 @@ func (w *Watch) summarize() {
 	counted := map[Application]bool{}
 	for key, i := range w.incidents {
 		i.Critical = w.isCritical(i.Application)
-		i.Ended = i.Ended || i.Open() && !i.Rewound && !stopped[i.Application]
+		if !i.Rewound && !i.Ended && !stopped[i.Application] {
+			// The overridden partitions of an earlier incident keep a later one from ending.
+			i.Dismissed, i.Ended = i.Dismissed || dismissed[i.Application], !dismissed[i.Application]
+		}
 		w.incidents[key], out.Incidents, counted[i.Application] = i, append(out.Incidents, i), true
 		if _, steady := confirmed[i.Application]; !steady && i.Dismissed { // the operator has decided to do without it
 			confirmed[i.Application] = w.last
@@ -131,6 +138,7 @@ func (w *Watch) summarize() {
 	for id := range confirmed {
 		counted[id] = true
 	}
+	out.Watched = slices.SortedFunc(maps.Keys(counted), func(a, b Application) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name)) })
 	for id := range counted {
 		if id.Kind == Group {
 			out.Groups++

@@ -51,6 +51,7 @@ type stream struct {
 	stall, idle time.Duration
 	steady      bool
 	stopped     bool // it is the cause of an incident
+	dismissed   bool // it caused an incident that was overridden, and has not moved since
 }
 
 // reading is one sample of a stream, with the rules that apply to it.
@@ -122,7 +123,7 @@ func (s *stream) move(r reading) {
 	s.records += r.offset - s.offset
 	s.earlier, s.offset, s.endAtMove = s.offset, r.offset, r.end
 	s.movedAt, s.okAt, s.confirmed, s.proven = r.at, r.at, r.previous, r.previous
-	s.stall, s.idle, s.stopped = 0, 0, false
+	s.stall, s.idle, s.stopped, s.dismissed = 0, 0, false, false
 	s.steady = s.steady || s.hasProvenSteady(r)
 }
 

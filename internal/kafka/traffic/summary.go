@@ -61,6 +61,9 @@ type Incident struct {
 // Open reports whether the incident needs attention.
 func (i Incident) Open() bool { return !i.Ended && !i.Dismissed }
 
+// Overridden reports that the application is still stopped, and that an operator has accepted this.
+func (i Incident) Overridden() bool { return i.Dismissed && !i.Ended && !i.Rewound }
+
 // Subject identifies the incident in an override.
 func (i Incident) Subject() string {
 	return i.Application.String() + " at " + i.Since.UTC().Format(time.RFC3339)
@@ -101,6 +104,8 @@ type Summary struct {
 	// Learning is set until even an application that commits once a minute would be steady.
 	Learning bool       `json:"learning,omitempty"`
 	Critical []Critical `json:"-"`
+	// Watched are the applications that Groups and Topics count, sorted.
+	Watched []Application `json:"-"`
 }
 
 // Critical is the state of one name or prefix that the user has marked.
@@ -116,6 +121,11 @@ type Critical struct {
 // Open returns the incidents that need attention.
 func (s Summary) Open() []Incident {
 	return slices.DeleteFunc(slices.Clone(s.Incidents), func(i Incident) bool { return !i.Open() })
+}
+
+// Unresolved returns the open incidents and the overridden stops.
+func (s Summary) Unresolved() []Incident {
+	return slices.DeleteFunc(slices.Clone(s.Incidents), func(i Incident) bool { return !i.Open() && !i.Overridden() })
 }
 
 // Count returns how many applications of a kind the incidents are about.

@@ -194,16 +194,20 @@ func (a *application) lostOffsets(topics map[string]facts.TopicEnds) (lost []sus
 	return lost
 }
 
-// steadyStreams is empty for a deleted application, which is nil.
-func (a *application) steadyStreams(yield func(*stream) bool) {
+// streams is empty for a deleted application, which is nil.
+func (a *application) streams(yield func(*stream) bool) {
 	if a == nil {
 		return
 	}
 	for _, f := range a.feeds {
 		for i := range f.streams {
-			if s := &f.streams[i]; s.steady && !yield(s) {
+			if !yield(&f.streams[i]) {
 				return
 			}
 		}
 	}
+}
+
+func (a *application) steadyStreams(yield func(*stream) bool) {
+	a.streams(func(s *stream) bool { return !s.steady || yield(s) })
 }
