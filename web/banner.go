@@ -1,6 +1,7 @@
 package web
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -125,8 +126,12 @@ func independentProblems(s status.Status) (out []status.Problem) {
 
 // calm replaces the actions if there are none.
 func calm(s status.Status) string {
-	if eta := left(s.ETASeconds); eta != "" && *s.ETASeconds >= 1 && s.Story.State == status.StoryWorking {
-		return "About " + eta + " left in this plan. No action needed."
+	var text string
+	if p := s.Story.Progress; p != nil && s.Story.State == status.StoryWorking {
+		text = fmt.Sprintf("%d of %d %s done. ", p.Done, p.Of, p.Unit)
 	}
-	return "No action needed."
+	if eta := s.ETASeconds; eta != nil && *eta >= 1 && s.Story.State == status.StoryWorking {
+		text += "About " + humanize.Span(status.Seconds(*eta)) + " left in this plan. "
+	}
+	return text + "No action needed."
 }

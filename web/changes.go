@@ -22,10 +22,11 @@ type Change struct {
 // DiffLine is an added or removed line with the reason for it.
 type DiffLine struct{ Kind, Text, Reason, Source string }
 
-func changes(p status.Plan, nodes []status.Node) []Change {
+// Changes groups the diffs of a plan, and gives each reason once.
+func Changes(p status.Plan) []Change {
 	var out []Change
 	for _, g := range p.DiffGroups().Groups {
-		role := string(roleOf(nodes, g.First.Node))
+		role := string(p.RoleOf(g.First.Node))
 		c := Change{Title: humanize.Capitalize(role) + " " + humanize.Numbers(g.Nodes), Path: g.First.Path, Outlier: g.Outlier(), Lines: diffLines(g.First), Notes: g.First.Notes}
 		if len(g.Nodes) > 1 {
 			c.Title = fmt.Sprintf("%d %ss", len(g.Nodes), role)

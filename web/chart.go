@@ -22,13 +22,12 @@ const (
 
 // Chart is one time series with its labels.
 type Chart struct {
-	ID, Title, Note     string
-	Sign, Summary       string // the status icon and a one-line result
-	Curve               string // SVG path data
-	Grid                []Level
-	Limit               *Level
-	From, Middle, Until string
-	Rows                []Row
+	ID, Title, Note string
+	Sign, Summary   string // the status icon and a one-line result
+	Curve           string // SVG path data
+	Grid            []Level
+	Limit           *Level
+	Rows            []Row
 }
 
 // Level is a labeled horizontal line. Y is measured from the top of the chart.
@@ -46,34 +45,7 @@ type Row struct {
 	Zoom        string
 }
 
-// axis maps times to horizontal positions.
-type axis struct {
-	from time.Time
-	span time.Duration
-	page string // the URL without a time range
-}
-
-func newAxis(c series.Curves) axis {
-	if c.From == nil || c.Until == nil {
-		return axis{span: time.Second}
-	}
-	return axis{from: *c.From, span: max(c.Until.Sub(*c.From), time.Second)}
-}
-
-// position returns t as a fraction of the axis, from 0 to 1.
-func (a axis) position(t time.Time) float64 {
-	return min(max(float64(t.Sub(a.from))/float64(a.span), 0), 1)
-}
-
-func (a axis) label(fraction float64) string {
-	t := a.from.Add(time.Duration(fraction * float64(a.span))).UTC()
-	if a.span > 24*time.Hour {
-		return t.Format("Jan 2 15:04")
-	}
-	return t.Format("15:04:05")
-}
-
-func (t chartSpec) chart(c series.Curves, a axis) Chart {
+func (t chartSpec) chart(c series.Curves, a Axis) Chart {
 	s := c.Of(t.name)
 	out := Chart{ID: string(t.name), Title: t.title, Note: t.note}
 	if s.Worst == nil {
@@ -91,7 +63,6 @@ func (t chartSpec) chart(c series.Curves, a axis) Chart {
 		out.Limit = &limit
 		out.Grid = slices.DeleteFunc(out.Grid, func(l Level) bool { return math.Abs(l.y-limit.y) < lineHeight })
 	}
-	out.From, out.Middle, out.Until = a.label(0), a.label(0.5), a.label(1)
 	out.Rows = t.table(c, s, a)
 	return out
 }
@@ -135,7 +106,7 @@ func (t chartSpec) grid(top float64, y func(float64) float64) []Level {
 }
 
 // stepPath returns the SVG path of a step chart, with gaps where there are no samples.
-func stepPath(c series.Curves, s series.Series, a axis, y func(float64) float64) string {
+func stepPath(c series.Curves, s series.Series, a Axis, y func(float64) float64) string {
 	var d strings.Builder
 	maxGap := max(maxSampleGap, time.Duration(2*c.StepSeconds*float64(time.Second)))
 	connected := false // the previous segment ends at this sample
@@ -152,18 +123,18 @@ func stepPath(c series.Curves, s series.Series, a axis, y func(float64) float64)
 		if !contiguous {
 			end = begin.Add(maxGap)
 		}
-		move := "M" + formatDecimal(chartWidth*a.position(begin)) + " "
+		move := "M" + formatDecimal(chartWidth*a.scale.Position(begin)) + " "
 		if connected {
 			move = "V"
 		}
-		d.WriteString(move + formatDecimal(y(*v)) + "H" + formatDecimal(chartWidth*a.position(end)))
+		fmt.Fprintf(&d, "%s%.0fH%s", move, y(*v), formatDecimal(chartWidth*a.scale.Position(end)))
 		connected = contiguous
 	}
 	return d.String()
 }
 
 // table downsamples the series as the recorder does, by keeping the worst value in each interval.
-func (t chartSpec) table(c series.Curves, s series.Series, a axis) []Row {
+func (t chartSpec) table(c series.Curves, s series.Series, a Axis) []Row {
 	var out []Row
 	perRow := (len(s.Values) + tableRows - 1) / tableRows
 	for from := 0; from < len(s.Values); from += perRow {
@@ -173,9 +144,9 @@ func (t chartSpec) table(c series.Curves, s series.Series, a axis) []Row {
 				worst = max(worst, *v)
 			}
 		}
-		left, right := a.position(c.Times[from]), 1.0
+		left, right := a.scale.Position(c.Times[from]), 1.0
 		if next := from + perRow; next < len(c.Times) {
-			right = a.position(c.Times[next])
+			right = a.scale.Position(c.Times[next])
 		}
 		row := Row{formatTimestamp(c.Times[from]), "unknown", percent(left), percent(right - left), a.zoom((left + right) / 2)}
 		if worst >= 0 {

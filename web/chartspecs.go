@@ -17,8 +17,7 @@ type chartSpec struct {
 	formatShort func(float64) string // for axis labels
 }
 
-// chartSpecs returns the charts of the Soak page in order. The last one is shown with the parity
-// gate.
+// chartSpecs returns the charts of the timeline in order. The overview shows the first.
 func chartSpecs() []chartSpec {
 	return []chartSpec{
 		{series.Write, "Longest produce stall", "The delay that a producer with acks=all would have seen.", formatMillis, formatMillis},

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 )
@@ -19,7 +20,16 @@ type ChecksPage struct {
 	Ahead    []Ahead
 
 	Overrides []status.Override
+
+	Preflight    Preflight
+	Applications Metric
+	Watched      []status.WatchedApplication
+	Unlisted     int
+	CanCompare   bool
 }
+
+// maxWatched keeps the updates of the page small. The CLI lists all applications.
+const maxWatched = 200
 
 // Hold is a problem and the gates that report it.
 type Hold struct {
@@ -37,8 +47,11 @@ type Ahead struct {
 
 // NewChecksPage groups the gates into those that block now, those that pass, and those that are
 // required later.
-func NewChecksPage(s status.Status, notice *Notice, now time.Time) ChecksPage {
-	out := ChecksPage{Still: newSubpage(s, "/checks", notice, now), Overrides: s.Overrides}
+func NewChecksPage(s status.Status, path string, survey facts.Fact[facts.Preflight], notice *Notice, now time.Time) ChecksPage {
+	out := ChecksPage{Still: newSubpage(s, path, notice, now), Overrides: s.Overrides, Preflight: newPreflight(s, survey, now), CanCompare: canCompare(s)}
+	if all := s.Applications.List(); s.Applications != nil {
+		out.Applications, out.Watched, out.Unlisted = applicationsCard(*s.Applications), all[:min(len(all), maxWatched)], max(len(all)-maxWatched, 0)
+	}
 	listed := map[string]bool{}
 	for _, c := range s.Problems {
 		h := Hold{Problem: c, Nodes: nodeLinks(s, c.Nodes)}

@@ -17,7 +17,7 @@ type ComparePage struct {
 // NewComparePage does not update itself, because each update would read both in full.
 func NewComparePage(s status.Status, audit gates.Audit, notice *Notice, now time.Time) ComparePage {
 	out := ComparePage{newSubpage(s, "/compare", notice, now), audit}
-	out.Title, out.Again = s.Name+": Compare", ""
+	out.Again = ""
 	return out
 }
 

@@ -59,7 +59,10 @@ func unavailableMillis(d facts.Drill) float64 {
 }
 
 func newBar(d facts.Drill, longest float64) Bar {
-	out := Bar{What: d.Kind + " drill of controller " + fmt.Sprint(d.Node), Width: percent(unavailableMillis(d) / longest), Took: "did not complete", Verdict: drill(d).Verdict, Why: d.Why}
+	out := Bar{What: d.Kind + " drill of controller " + fmt.Sprint(d.Node), Width: percent(unavailableMillis(d) / longest), Took: "did not complete", Verdict: "✗ fail", Why: d.Why}
+	if d.Passed {
+		out.Verdict = "✓ pass"
+	}
 	if d.Baseline {
 		out.What, out.Verdict = fmt.Sprintf("ZooKeeper-mode failover from broker %d", d.Node), "baseline"
 	}

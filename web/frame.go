@@ -5,6 +5,8 @@ import (
 	"net/url"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
 )
 
 // Frame is the layout data that all pages share. Pages embed it.
@@ -12,6 +14,8 @@ type Frame struct {
 	Stylesheet string // in addition to the dashboard's own
 	Title      string
 	Name       string // of the migration; empty if the page does not belong to one
+	RevertURL  string // empty once the migration is finished
+	Path       string // of the page
 	Pages      []PageLink
 	About      string // the cluster's version and size
 	Notice     *Notice
@@ -79,30 +83,37 @@ type PageLink struct {
 	Here       bool
 }
 
-// pages lists a migration's pages in navigation order. A new page needs an entry here, a template,
-// and a route in httpapi.
-var pages = []pageSpec{
-	{"/", "Overview", 1},
-	{"/nodes", "Nodes", 2},
-	{"/plan", "Plan", 3},
-	{"/checks", "Gates", 2},
-	{"/preflight", "Preflight", 5},
-	{"/proof", "Soak", 5},
-	{"/quorum", "Quorum", 2},
-	{"/journal", "History", 5},
-	{"/back", "Revert", 10},
-	{"/report", "Report", 15},
+// pages lists a migration's pages. A new page needs an entry here, a template, and a route in httpapi.
+var pages = map[string]pageSpec{
+	"/":          {"Overview", "", 1},
+	"/plan":      {"Plan", "", 3},
+	"/nodes":     {"Nodes", "", 2},
+	"/checks":    {"Checks", "", 2},
+	"/timeline":  {"Timeline", "", 5},
+	"/leave":     {"Plan", "/plan", 3},
+	"/change":    {"Plan", "/plan", 3},
+	"/back":      {"Revert", "/plan", 10},
+	"/quorum":    {"Nodes", "/nodes", 2},
+	"/preflight": {"Checks", "/checks", 5},
+	"/compare":   {"Compare", "/checks", 3},
+	"/proof":     {"Timeline", "/timeline", 5},
+	"/journal":   {"History", "/timeline", 5},
+	"/drill":     {"Drill", "/timeline", 3},
+	"/report":    {"Report", "", 15},
 }
 
+var tabs = []string{"/", "/plan", "/nodes", "/checks", "/timeline"}
+
 type pageSpec struct {
-	path, title    string
-	refreshSeconds int // longer for pages that read the journal or build a plan
+	title          string
+	under          string // the tab that contains the page
+	refreshSeconds int    // longer for pages that read the journal or build a plan
 }
 
 // NewFrame builds the frame for one page of a migration.
 func NewFrame(s status.Status, path string, notice *Notice) Frame {
 	query := "?name=" + url.QueryEscape(s.Name)
-	f := Frame{Title: s.Name, Name: s.Name, Notice: notice, About: counted(countBrokers(s), "broker"), Again: path + query, RefreshSeconds: 3, LocalTime: path == "/journal",
+	f := Frame{Title: s.Name, Name: s.Name, Notice: notice, About: counted(countBrokers(s), "broker"), Again: path + query, Path: path, LocalTime: path == "/journal",
 		State: stateClass(s), Tone: tone(s), Word: stateWord(s), Armed: s.Armed, News: s.Story.Headline}
 	if version := kafkaVersion(s); version != "" {
 		f.About = "Kafka " + version + " · " + f.About
@@ -110,14 +121,20 @@ func NewFrame(s status.Status, path string, notice *Notice) Frame {
 	if s.Partitions != nil {
 		f.About += " · " + counted(*s.Partitions, "partition")
 	}
-	for i, p := range pages {
-		f.Pages = append(f.Pages, PageLink{Title: p.title, URL: p.path + query, Here: p.path == path})
-		if p.path != path {
-			continue
-		}
-		if f.RefreshSeconds = p.refreshSeconds; i > 0 {
-			f.Title += ": " + p.title
-		}
+	if s.Revert.Software != "" {
+		f.RevertURL = RevertURL(s.Name, plan.FormerSoftware)
+	} else if s.RunStatus != status.Finished {
+		f.RevertURL = RevertURL(s.Name, cluster.Initial)
+	}
+	page := pages[path]
+	for _, tab := range tabs {
+		f.Pages = append(f.Pages, PageLink{Title: pages[tab].title, URL: tab + query, Here: tab == path || tab == page.under})
+	}
+	if f.RefreshSeconds = page.refreshSeconds; path != "/" {
+		f.Title += ": " + page.title
+	}
+	if s.Armed == status.NothingArmed {
+		f.Armed = ""
 	}
 	return f
 }

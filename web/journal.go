@@ -29,6 +29,7 @@ type Line struct {
 	timeline.Event
 	Time, Icon, Word string
 	Raw              string // the URL of its journal entries as JSON
+	Parts            []Line // the steps of a rolling restart
 }
 
 // NewJournalPage shows the events that match a filter: "", "people" or "trouble".
@@ -36,16 +37,16 @@ func NewJournalPage(s status.Status, events []timeline.Event, show string, page 
 	out := JournalPage{Still: newSubpage(s, "/journal", notice, now)}
 	pageURL := func(show string, page int) string { return listURL("/journal", s.Name, show, page) }
 	out.Again = pageURL(show, page)
-	var rows []timeline.Event
+	var rows []timeline.Row
 	for _, f := range []struct {
 		key, title string
 		matches    func(timeline.Event) bool
 	}{
 		{"", "all", func(timeline.Event) bool { return true }},
 		{"people", "by operators", func(a timeline.Event) bool { return a.Who != "" }},
-		{"trouble", "trouble", func(a timeline.Event) bool { return a.End == timeline.Failed || a.Incident }},
+		{"trouble", "trouble", func(a timeline.Event) bool { return a.End == timeline.Failed || a.End == timeline.Warned || a.Incident }},
 	} {
-		found := slices.DeleteFunc(slices.Clone(events), func(a timeline.Event) bool { return !f.matches(a) })
+		found := slices.DeleteFunc(timeline.Rows(events), func(row timeline.Row) bool { return !f.matches(row.Event) })
 		out.Filters = append(out.Filters, Filter{f.title, pageURL(f.key, 1), len(found), f.key == show})
 		if f.key == show {
 			rows = found
@@ -53,15 +54,23 @@ func NewJournalPage(s status.Status, events []timeline.Event, show string, page 
 	}
 	slices.Reverse(rows)
 	out.Turn = paginate(len(rows), page, func(page int) string { return pageURL(show, page) })
-	for _, a := range rowsOnPage(rows, out.Turn) {
-		day := a.At.UTC().Format("Monday, 2 January 2006")
-		if len(out.Days) == 0 || out.Days[len(out.Days)-1].Title != day {
-			out.Days = append(out.Days, Day{Title: day})
-		}
-		last := &out.Days[len(out.Days)-1]
-		last.Lines = append(last.Lines, line(s.Name, a))
-	}
+	out.Days = byDay(s.Name, rowsOnPage(rows, out.Turn))
 	return out
+}
+
+func byDay(name string, rows []timeline.Row) (days []Day) {
+	for _, row := range rows {
+		title := row.At.UTC().Format("Monday, 2 January 2006")
+		if len(days) == 0 || days[len(days)-1].Title != title {
+			days = append(days, Day{Title: title})
+		}
+		l, last := line(name, row.Event), &days[len(days)-1]
+		for _, part := range row.Parts {
+			l.Parts = append(l.Parts, line(name, part))
+		}
+		last.Lines = append(last.Lines, l)
+	}
+	return days
 }
 
 func line(name string, a timeline.Event) Line {
@@ -74,7 +83,7 @@ func line(name string, a timeline.Event) Line {
 	case timeline.Warned:
 		l.Icon, l.Word = "!", "warning"
 	case timeline.Running:
-		l.Icon, l.Word = "▶", "running"
+		l.Icon, l.Word = "↻", "running"
 	case timeline.Said:
 		l.Icon = "·"
 	}

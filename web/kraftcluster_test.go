@@ -8,8 +8,8 @@ import (
 	"migrator/internal/quorum"
 )
 
-func quorumPage(s status.Status, report *quorum.Report) QuorumPage {
-	page := NewQuorumPage(s, nil, now)
+func quorumPage(s status.Status, report *quorum.Report) NodesPage {
+	page := NewNodesPage(s, "/quorum", "", "", 1, nil, now)
 	page.AddDiagnosis(s, func(string) *quorum.Report { return report }, now)
 	return page
 }
@@ -21,7 +21,7 @@ func TestKRaftCluster_PageAndList(t *testing.T) {
 	list := NewClusterListPage(nil, ClusterFilter{}, now)
 	list.AddKRaftClusters([]quorum.Report{report}, now)
 	for page, parts := range map[string][]string{
-		renderPage(t, "quorum-page", quorumPage(asking(), &report)):           {"banner critical", "<ol><li>An action."},
+		renderPage(t, "nodes-page", quorumPage(asking(), &report)):            {"banner critical", "<ol><li>An action."},
 		renderPage(t, "kraft-cluster-page", NewKRaftClusterPage(report, now)): {"banner critical", `class="value">1 of 3<`, "<h2>Action</h2>", "<ol><li>An action.", "1 of 2 running brokers follow the leader"},
 		renderPage(t, "all-page", list):                                       {"<title>Critical", `id="kraft"`, "KRaft clusters", "/quorum?name=payments"},
 	} {

@@ -1,10 +1,7 @@
 package web
 
 import (
-	"fmt"
-	"net/url"
 	"slices"
-	"strings"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
@@ -13,11 +10,11 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// Metric is a current value with a sparkline of the last minutes.
-type Metric struct{ Title, Value, Note, Tone, Path string }
+// Metric is a current value.
+type Metric struct{ Title, Value, Note, Tone string }
 
 // RevertCard shows whether a revert can start now.
-type RevertCard struct{ Value, Note, Tone, URL string }
+type RevertCard struct{ Value, Note, Tone string }
 
 func metrics(s status.Status, c series.Curves) []Metric {
 	var out []Metric
@@ -26,14 +23,12 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		title    string
 		expected bool // otherwise the card appears only with a value
 		format   func(float64) string
-		floor    float64 // the lowest top of the sparkline, so that noise looks flat
 	}{
-		{series.Write, "Longest produce wait (canary)", canaryExpected(s), formatMillis, 500},
-		{series.OutOfSync, "Under-replicated partitions", true, formatInteger, 1},
-		{series.Offline, "Offline partitions", true, formatInteger, 1},
-		{series.Behind, "Dual-write lag", dualWriteExpected(s), countFormatter("record", "records"), 20},
+		{series.Write, "Longest produce wait", canaryExpected(s), formatMillis},
+		{series.OutOfSync, "Under-replicated", true, formatInteger},
+		{series.Offline, "Offline partitions", true, formatInteger},
 	} {
-		card := Metric{Title: m.title, Value: "Unknown", Tone: "running", Path: sparkline(c.Recent, m.name, m.floor)}
+		card := Metric{Title: m.title, Value: "Unknown", Tone: "running"}
 		value, known := c.Latest[m.name]
 		if !known && !m.expected {
 			continue
@@ -56,9 +51,6 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		if known {
 			card.Value = m.format(value)
 		}
-		if m.name == series.Behind && gateIs(s, gates.DualWrite, "fail") {
-			card.Tone, card.Note = "fail", "Dual write has stopped or is lagging."
-		}
 		stallEnded := s.ClientStall != nil && *s.ClientStall < 1 && value >= 1000
 		if m.name == series.Write && card.Tone == "fail" && stallEnded {
 			card.Value += ", ended"
@@ -75,16 +67,11 @@ func canaryExpected(s status.Status) bool {
 	return s.Canary != nil && (gateIs(s, gates.CanaryHealthy, "unknown") || gateIs(s, gates.CanaryHealthy, "fail"))
 }
 
-func dualWriteExpected(s status.Status) bool {
-	migrated := s.Phase != nil && (*s.Phase == cluster.Hybrid || *s.Phase == cluster.DualWrite)
-	return migrated || gateIs(s, gates.DualWrite, "fail")
-}
-
 func applicationsCard(a status.Applications) Metric {
 	card := Metric{Title: "Working applications"}
 	card.Value, card.Note = a.Describe()
 	switch {
-	case len(a.Open()) > 0:
+	case len(a.Unresolved()) > 0:
 		card.Tone = "fail"
 	case a.Unknown == "" && a.Denied == 0 && a.Groups+a.Topics > 0:
 		card.Tone = "pass"
@@ -102,38 +89,11 @@ func downButInSync(n status.Node) bool {
 	return !n.Idle && n.Running != nil && !*n.Running && n.Replicas != nil && n.Replicas.InSync > 0
 }
 
-// sparkline is an SVG path in a box of 100 by 20. An unknown value leaves a gap.
-func sparkline(points []series.Values, name series.Name, floor float64) string {
-	top := floor
-	for _, p := range points {
-		top = max(top, p[name])
-	}
-	var path strings.Builder
-	drawing := false
-	for i, p := range points {
-		value, known := p[name]
-		if known {
-			x, y := 100*float64(i)/float64(max(len(points)-1, 1)), 20-20*value/top
-			if !drawing {
-				fmt.Fprintf(&path, "M%.0f %.1f", x, y)
-			}
-			fmt.Fprintf(&path, "L%.0f %.1f", x, y)
-		}
-		drawing = known
-	}
-	return path.String()
-}
-
 func revertCard(s status.Status) RevertCard {
 	r := s.Revert
 	card := RevertCard{Value: r.Label(), Note: humanize.Sentence(r.Note)}
 	if r.Discouraged() {
 		card.Tone = "unknown"
-	}
-	if r.Discouraged() || r.Availability == status.RevertAvailable || r.Availability == status.RevertAfterStep {
-		if card.URL = "/back?name=" + url.QueryEscape(s.Name); r.Software != "" {
-			card.URL += "&to=software"
-		}
 	}
 	return card
 }

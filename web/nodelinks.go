@@ -21,7 +21,7 @@ const maxNodeLinks = 3
 // remedyLink is the dashboard's counterpart of the command that a problem offers, if it has one.
 func remedyLink(s status.Status, command status.Act) *NodeLink {
 	link := &NodeLink{Name: command.Label}
-	if page, ok := map[string]string{"quorum": "/quorum", "gates": "/checks", "accept": "/checks", "compare": "/proof", "journal": "/journal", "preflight": "/preflight"}[command.Verb]; ok {
+	if page, ok := map[string]string{"quorum": "/quorum", "gates": "/checks", "accept": "/checks", "compare": "/checks", "journal": "/journal", "preflight": "/preflight"}[command.Verb]; ok {
 		link.URL = page + "?name=" + url.QueryEscape(s.Name)
 		return link
 	}

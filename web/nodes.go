@@ -11,14 +11,15 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// NodesPage lists the nodes.
+// NodesPage lists the nodes, and shows the controller quorum. Recovery stays on the command line.
 type NodesPage struct {
 	Still
-	Filters []Filter
-	Columns []Filter // each links to the list sorted by it
-	Kafka   string
-	Nodes   []Node
-	Turn    Turn
+	Filters   []Filter
+	Columns   []Filter // each links to the list sorted by it
+	Kafka     string
+	Nodes     []Node
+	Turn      Turn
+	Diagnosis *Diagnosis // nil while no controller is meant to run
 }
 
 // Filter is a link to a filtered view of a list.
@@ -65,13 +66,13 @@ func listURL(path, name, show string, page int) string {
 func rowsOnPage[T any](rows []T, t Turn) []T { return rows[max(t.From-1, 0):t.To] }
 
 // NewNodesPage shows the nodes that match the filter show, which is a key from nodeFilters.
-func NewNodesPage(s status.Status, show, sortBy string, page int, notice *Notice, now time.Time) NodesPage {
-	out := NodesPage{Still: newSubpage(s, "/nodes", notice, now), Kafka: kafkaVersion(s)}
+func NewNodesPage(s status.Status, path, show, sortBy string, page int, notice *Notice, now time.Time) NodesPage {
+	out := NodesPage{Still: newSubpage(s, path, notice, now), Kafka: kafkaVersion(s)}
 	sorted := func(show, sortBy string, page int) string {
 		if sortBy == "" {
-			return listURL("/nodes", s.Name, show, page)
+			return listURL(path, s.Name, show, page)
 		}
-		return listURL("/nodes", s.Name, show, page) + "&sort=" + url.QueryEscape(sortBy)
+		return listURL(path, s.Name, show, page) + "&sort=" + url.QueryEscape(sortBy)
 	}
 	pageURL := func(show string, page int) string { return sorted(show, sortBy, page) }
 	out.Again = pageURL(show, page)
@@ -114,6 +115,7 @@ func nodeFilters(s status.Status) []nodeFilter {
 		{"silent", "unreachable", inState(status.NodeUnknown)},
 		{"behind", "out of the ISR", func(n status.Node) bool { return n.ISRFull != nil && !*n.ISRFull }},
 		{"todo", "pending", inState(status.NodePending)},
+		{"edited", "need a restart", func(n status.Node) bool { return n.RestartPending }},
 	}
 	racks := map[string]bool{}
 	for _, n := range s.Nodes {

@@ -39,9 +39,8 @@ func TestEveryUnhealthyBrokerOfALargeClusterHasATile(t *testing.T) {
 }
 
 func TestAnUnknownValueIsNotShownAsZero(t *testing.T) {
-	recent := []series.Values{{series.OutOfSync: 4}, {}, {series.OutOfSync: 2}}
-	got := metrics(asking(), series.Curves{Latest: series.Values{series.Offline: 0}, Recent: recent})
-	if got[0].Value != "Unknown" || got[1].Value != "0" || strings.Count(got[0].Path, "M") != 2 {
+	got := metrics(asking(), series.Curves{Latest: series.Values{series.Offline: 0}})
+	if got[0].Value != "Unknown" || got[1].Value != "0" {
 		t.Errorf("%+v", got)
 	}
 }
@@ -79,7 +78,7 @@ func TestThePlanShowsEachChangeOnceAndCallsOutOutliers(t *testing.T) {
 		}
 		s.Plan.Steps = append(s.Plan.Steps, status.StepView{State: "planned", Step: plan.Step{ID: fmt.Sprint("roll-", id), Kind: plan.Roll, Batch: []int32{id}, Diffs: []plan.Diff{diff}}})
 	}
-	view := planView(s.Plan, s.Nodes)
+	view := NewPlanPage(s, "/plan", nil, now).Plan
 	if len(view.Changes) != 2 || len(view.Rows) != 1 {
 		t.Fatalf("%+v\n%+v", view.Changes, view.Rows)
 	}
@@ -95,7 +94,7 @@ func TestThePlanShowsEachChangeOnceAndCallsOutOutliers(t *testing.T) {
 func TestNodesAreSortedAcrossPages(t *testing.T) {
 	s := withBrokers(250)
 	s.Nodes[240].Running = ptr(false)
-	page := NewNodesPage(s, "", "state", 1, nil, now)
+	page := NewNodesPage(s, "/nodes", "", "state", 1, nil, now)
 	if page.Nodes[0].ID != 240 || !strings.HasSuffix(page.Turn.Later, "&sort=state") {
 		t.Errorf("first is %d, next page %s", page.Nodes[0].ID, page.Turn.Later)
 	}
@@ -119,5 +118,20 @@ func TestBanner_AcknowledgesARequestedPause(t *testing.T) {
 	s.Pausing = true
 	if page := draw(t, NewView(&s, Recent{}, nil, now)); !strings.Contains(page, `<span class="pill paused">Pause requested</span>`) {
 		t.Errorf("the banner does not show the pause:\n%s", page)
+	}
+}
+
+func TestPicture_ShowsEachBrokersModeAndAPendingRestart(t *testing.T) {
+	s := withBrokers(3)
+	s.Nodes[1].Mode, s.Nodes[2].RestartPending = ptr(cluster.ZKMigrating), true
+	s.Metadata = status.Metadata{State: status.DualWriting, Behind: new(int64(7))}
+	page := draw(t, NewView(&s, Recent{}, nil, now))
+	for _, want := range []string{"dual write, 7 records behind", "KRaft mode: 1", "migration mode: 1", "needs a restart for an accepted edit: 1"} {
+		if !strings.Contains(page, want) {
+			t.Errorf("the overview lacks %q", want)
+		}
+	}
+	if racks := nodeMap(s).Racks; len(racks) != 1 {
+		t.Errorf("three brokers form %d rows", len(racks))
 	}
 }

@@ -45,10 +45,20 @@ func waitingStatus() status.Status {
 // revertPlan returns a revert plan as the service reports it.
 func revertPlan() *status.Plan {
 	one := int32(1)
-	return &status.Plan{Name: "back-to-initial", Phase: cluster.Initial, Digest: "5d1c", Revert: true, Approval: true, Steps: []status.StepView{
+	p := &status.Plan{ExpectedSeconds: 130, Name: "back-to-initial", Phase: cluster.Initial, Digest: "5d1c", Revert: true, Approval: true, Steps: []status.StepView{
 		{State: "planned", Step: plan.Step{ID: "follow", Kind: plan.Follow, Sentence: "wait until every broker follows", Undo: "none"}},
 		{State: "planned", Step: plan.Step{ID: "roll-broker-1", Kind: plan.Roll, Sentence: "restart broker 1 with its original file", Batch: []int32{1}, Impact: []string{"scratch-0"}, Expected: ptr(130.0), Undo: "the migration begins anew",
 			Actions: []plan.Action{{ID: "stop-1", Kind: plan.Stop, Node: &one, Argv: []string{"systemctl", "stop", "kafka"}}, {ID: "start-1", Kind: plan.Start, Node: &one, Argv: []string{"systemctl", "start", "kafka"}}}, Warnings: []string{"Lost with it: <a line>."}}}}}
+	waitingStatus().Summarize(p, now)
+	return p
+}
+
+func summarized(s status.Status) status.Status {
+	if s.Plan != nil {
+		s.Plan.ExpectedSeconds = 10
+		s.Summarize(s.Plan, now)
+	}
+	return s
 }
 
 func sampleEvents() []timeline.Event {
@@ -88,7 +98,7 @@ func TestClusterList_SortsByUrgency(t *testing.T) {
 // Blocking findings come first regardless of their codes. Without a survey, the page shows no
 // result.
 func TestPreflightPage_ListsBlockingFindingsFirst(t *testing.T) {
-	page := renderPage(t, "preflight-page", NewPreflightPage(waitingStatus(), facts.Known(samplePreflight(), "survey", now), nil, now))
+	page := renderPage(t, "checks-page", NewChecksPage(waitingStatus(), "/preflight", facts.Known(samplePreflight(), "survey", now), nil, now))
 	at := -1
 	for _, code := range []string{"MIG202", "MIG230", "MIG210", "MIG211"} {
 		next := strings.Index(page, `id="`+code)
@@ -103,7 +113,7 @@ func TestPreflightPage_ListsBlockingFindingsFirst(t *testing.T) {
 		">MIG202<":                              facts.Known(facts.Preflight{RuledOut: []string{"MIG202"}}, "survey", now),
 		"No finding blocks":                     facts.Known(facts.Preflight{}, "survey", now),
 	} {
-		if page := renderPage(t, "preflight-page", NewPreflightPage(waitingStatus(), seen, nil, now)); !strings.Contains(page, want) {
+		if page := renderPage(t, "checks-page", NewChecksPage(waitingStatus(), "/preflight", seen, nil, now)); !strings.Contains(page, want) {
 			t.Errorf("no %q in\n%s", want, page)
 		}
 	}
@@ -119,21 +129,20 @@ func renderAllPages(t *testing.T) map[string]string {
 		t.Fatal("no page for node 3001")
 	}
 	return map[string]string{
-		"checks":        renderPage(t, "checks-page", NewChecksPage(wait, nil, now)),
-		"nodes":         renderPage(t, "nodes-page", NewNodesPage(wait, "", "", 1, nil, now)),
-		"node":          renderPage(t, "node-page", node),
-		"plan":          renderPage(t, "plan-page", NewPlanPage(migrating, nil, now)),
-		"plan-none":     renderPage(t, "plan-page", NewPlanPage(wait, nil, now)),
-		"journal":       renderPage(t, "journal-page", NewJournalPage(wait, sampleEvents(), "", 1, nil, now)),
-		"back":          renderPage(t, "back-page", NewRevertPage(wait, cluster.Initial, revertPlan(), "", Refused("stale-digest", "the plan is <another> now"), now)),
-		"back-none":     renderPage(t, "back-page", NewRevertPage(wait, cluster.Load, nil, "the point of no return and cannot be reverted", nil, now)),
-		"leave":         renderPage(t, "leave-page", NewFinalizePage(finalize, nil, now)),
-		"leave-not-yet": renderPage(t, "leave-page", NewFinalizePage(wait, nil, now)),
-		"preflight":     renderPage(t, "preflight-page", NewPreflightPage(wait, facts.Known(samplePreflight(), "survey", now.Add(-time.Minute)), nil, now)),
-		"all":           renderPage(t, "all-page", NewClusterListPage([]status.Status{wait, migrating, stuck(), finalize}, ClusterFilter{}, now)),
-		"report":        renderPage(t, "report-page", reportPage(t, migrating)),
-		"quorum":        renderPage(t, "quorum-page", quorumPage(stuck(), nil)),
-		"drill":         renderPage(t, "drill-page", NewDrillPage(wait, nil, now)),
+		"checks":    renderPage(t, "checks-page", NewChecksPage(wait, "/checks", facts.Fact[facts.Preflight]{}, nil, now)),
+		"nodes":     renderPage(t, "nodes-page", NewNodesPage(wait, "/nodes", "", "", 1, nil, now)),
+		"node":      renderPage(t, "node-page", node),
+		"plan":      renderPage(t, "plan-page", NewPlanPage(summarized(migrating), "/plan", nil, now)),
+		"plan-none": renderPage(t, "plan-page", NewPlanPage(summarized(wait), "/plan", nil, now)),
+		"journal":   renderPage(t, "journal-page", NewJournalPage(wait, sampleEvents(), "", 1, nil, now)),
+		"back":      renderPage(t, "plan-page", NewRevertPage(wait, cluster.Initial, revertPlan(), "", Refused("stale-digest", "the plan is <another> now"), now)),
+		"back-none": renderPage(t, "plan-page", NewRevertPage(wait, cluster.Load, nil, "the point of no return and cannot be reverted", nil, now)),
+		"leave":     renderPage(t, "plan-page", NewPlanPage(summarized(finalize), "/leave", nil, now)),
+		"preflight": renderPage(t, "checks-page", NewChecksPage(wait, "/preflight", facts.Known(samplePreflight(), "survey", now.Add(-time.Minute)), nil, now)),
+		"all":       renderPage(t, "all-page", NewClusterListPage([]status.Status{wait, migrating, stuck(), finalize}, ClusterFilter{}, now)),
+		"report":    renderPage(t, "report-page", reportPage(t, migrating)),
+		"quorum":    renderPage(t, "nodes-page", quorumPage(stuck(), nil)),
+		"drill":     renderPage(t, "drill-page", NewDrillPage(wait, nil, now)),
 	}
 }
 
@@ -166,10 +175,10 @@ func TestPages_MatchGoldenFilesAndCSP(t *testing.T) {
 func TestPages_ShowImpactAboveConfirmation(t *testing.T) {
 	all := renderAllPages(t)
 	for name, row := range map[string]struct{ impact, field string }{
-		"plan":   {"No restart, about 10 s", `name="digest" value="9c1b"`},
-		"leave":  {"812 ms", `name="confirm"`},
-		"back":   {"1 broker restart, about 2 min", `name="confirm"`},
-		"drill":  {"812 ms", `name="confirm"`},
+		"plan":   {"About 10 s", `name="digest" value="9c1b"`},
+		"leave":  {"Failovers took at most 0.8 s", `name="confirm"`},
+		"back":   {"Unavailable while their broker restarts: scratch-0", `name="confirm"`},
+		"drill":  {"metadata changes stop", `name="confirm"`},
 		"checks": {"<strong>scratch-0</strong>", `name="reason"`},
 	} {
 		impact, field := strings.Index(all[name], row.impact), strings.Index(all[name], row.field)
@@ -177,7 +186,7 @@ func TestPages_ShowImpactAboveConfirmation(t *testing.T) {
 			t.Errorf("%s: %q at %d, %q at %d", name, row.impact, impact, row.field, field)
 		}
 	}
-	if strings.Contains(all["leave-not-yet"], "<form") || strings.Contains(all["back-none"], "<form") {
+	if strings.Contains(all["plan-none"], "<form") || strings.Contains(all["back-none"], "<form") {
 		t.Error("a page shows a form for an unavailable action")
 	}
 }
@@ -185,7 +194,7 @@ func TestPages_ShowImpactAboveConfirmation(t *testing.T) {
 func TestChecksPage_OffersToWithdrawAnOverrideThatNoVerdictUses(t *testing.T) {
 	s := waitingStatus()
 	s.Overrides = []status.Override{{Gate: "isr-whole", Subjects: []string{"orders-7"}, By: "ann", Reason: "<old> data"}}
-	page := renderPage(t, "checks-page", NewChecksPage(s, nil, now))
+	page := renderPage(t, "checks-page", NewChecksPage(s, "/checks", facts.Fact[facts.Preflight]{}, nil, now))
 	for _, want := range []string{s.Overrides[0].Scope(), "ann: &lt;old&gt; data", s.Name + `/withdraw"`, `name="accept" value="isr-whole"`} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
@@ -196,7 +205,7 @@ func TestChecksPage_OffersToWithdrawAnOverrideThatNoVerdictUses(t *testing.T) {
 func TestChecksPage_DistinguishesVerdictsWithoutColor(t *testing.T) {
 	s := waitingStatus()
 	s.Gates[1].Later = false
-	page := renderPage(t, "checks-page", NewChecksPage(s, nil, now))
+	page := renderPage(t, "checks-page", NewChecksPage(s, "/checks", facts.Fact[facts.Preflight]{}, nil, now))
 	for _, mark := range []string{"<strong>✗ fail</strong>", "<strong>? unknown</strong>", "<strong>✓ pass</strong>"} {
 		if !strings.Contains(page, mark) {
 			t.Errorf("no %q", mark)
@@ -225,13 +234,13 @@ func TestNodesPage_Paginates(t *testing.T) {
 		"second page of a 125-node rack": {"rack-b", 2, 201, 249, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := NewNodesPage(s, row.show, "", row.page, nil, now)
+			got := NewNodesPage(s, "/nodes", row.show, "", row.page, nil, now)
 			if len(got.Nodes) == 0 || got.Nodes[0].ID != row.first || got.Nodes[len(got.Nodes)-1].ID != row.last || got.Turn.Later != row.later {
 				t.Errorf("%d nodes, %+v", len(got.Nodes), got.Turn)
 			}
 		})
 	}
-	if none := NewNodesPage(s, "no-such-filter", "", 1, nil, now); len(none.Nodes) > 0 {
+	if none := NewNodesPage(s, "/nodes", "no-such-filter", "", 1, nil, now); len(none.Nodes) > 0 {
 		t.Errorf("%d nodes match an unknown filter", len(none.Nodes))
 	}
 }

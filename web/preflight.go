@@ -10,16 +10,14 @@ import (
 	"migrator/internal/preflight/findings"
 )
 
-// PreflightPage shows the problems from the latest survey that would make the migration stall, fail
+// Preflight shows the problems from the latest survey that would make the migration stall, fail
 // or lose data.
-type PreflightPage struct {
-	Still
+type Preflight struct {
 	Command  string
 	Now      string
 	Looked   string // when the survey started; empty if there is no result
 	Groups   []Findings
-	Blocked  bool
-	RuledOut []findings.Row
+	RuledOut map[string][]findings.Row // by subject
 }
 
 // Findings is a group of findings with the same severity.
@@ -42,10 +40,9 @@ type Remedy struct {
 	Do     string
 }
 
-// NewPreflightPage shows the last completed survey. It does not start a new one.
-func NewPreflightPage(s status.Status, seen facts.Fact[facts.Preflight], notice *Notice, now time.Time) PreflightPage {
-	out := PreflightPage{Still: newSubpage(s, "/preflight", notice, now), Command: s.PreflightCommand()}
-	out.Title = s.Name + ": Preflight"
+// newPreflight shows the last completed survey. It does not start a new one.
+func newPreflight(s status.Status, seen facts.Fact[facts.Preflight], now time.Time) Preflight {
+	out := Preflight{Command: s.PreflightCommand(), RuledOut: map[string][]findings.Row{}}
 	p, ok := seen.Get()
 	switch {
 	case seen.Source() == "":
@@ -55,14 +52,18 @@ func NewPreflightPage(s status.Status, seen facts.Fact[facts.Preflight], notice 
 		out.Now = "No result yet: " + seen.Cause()
 		return out
 	case len(p.Blocks) > 0:
-		out.Now, out.Blocked = counted(len(p.Causes()), "blocking finding")+".", true
+		out.Now = counted(len(p.Causes()), "blocking finding") + "."
 	default:
 		out.Now = "No finding blocks the first plan."
 	}
 	begun := seen.Begun()
 	out.Looked = ago(&begun, now)
 	out.Groups = groupBySeverity(s, p.Found)
-	out.RuledOut = slices.DeleteFunc(findings.All(), func(r findings.Row) bool { return !slices.Contains(p.RuledOut, r.Code) })
+	for _, r := range findings.All() {
+		if slices.Contains(p.RuledOut, r.Code) {
+			out.RuledOut[r.Subject] = append(out.RuledOut[r.Subject], r)
+		}
+	}
 	return out
 }
 

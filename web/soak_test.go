@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -51,12 +50,12 @@ func statusWithDrills() status.Status {
 // The page must not state a maximum outage if a drill never completed.
 func TestFailover_ComparesOnlyIfAllDrillsCompleted(t *testing.T) {
 	s := statusWithDrills()
-	if c := NewProof(s, soakCurves(), nil, TimeRange{}, now).Failover.Compare; c != "" {
+	if c := NewTimelinePage(s, "/timeline", soakCurves(), nil, TimeRange{}, now).Failover.Compare; c != "" {
 		t.Errorf("unexpected comparison with an incomplete drill: %q", c)
 	}
 	s.Drill.Runs = s.Drill.Runs[:2]
 	const want = "Metadata writes were unavailable for at most 812 ms. Before the migration, a ZooKeeper-mode failover took 6.2 s."
-	if c := NewProof(s, soakCurves(), nil, TimeRange{}, now).Failover.Compare; c != want {
+	if c := NewTimelinePage(s, "/timeline", soakCurves(), nil, TimeRange{}, now).Failover.Compare; c != want {
 		t.Errorf("%q, want %q", c, want)
 	}
 }
@@ -68,17 +67,17 @@ func renderSoakPage(t *testing.T, s status.Status, c series.Curves) string {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	if err := page.Draw(&out, "proof", NewProof(s, c, nil, TimeRange{}, now)); err != nil {
+	if err := page.Draw(&out, "timeline-page", NewTimelinePage(s, "/timeline", c, nil, TimeRange{}, now)); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()
 }
 
-func TestProof_MatchesGoldenFiles(t *testing.T) {
+func TestTimeline_MatchesGoldenFiles(t *testing.T) {
 	var none series.Recorder
 	for name, got := range map[string]string{
-		"proof":       renderSoakPage(t, statusWithDrills(), soakCurves()),
-		"proof-empty": renderSoakPage(t, status.Status{Name: "payments"}, none.Curves(nil)),
+		"timeline":       renderSoakPage(t, statusWithDrills(), soakCurves()),
+		"timeline-empty": renderSoakPage(t, status.Status{Name: "payments"}, none.Curves(nil)),
 	} {
 		golden := filepath.Join("testdata", name+".html")
 		if *update {
@@ -98,18 +97,18 @@ func TestProof_MatchesGoldenFiles(t *testing.T) {
 
 func TestChart_ShowsGapForMissingSamples(t *testing.T) {
 	c := soakCurves()
-	d := NewProof(statusWithDrills(), c, nil, TimeRange{}, now).Charts[0].Curve
+	d := NewTimelinePage(statusWithDrills(), "/timeline", c, nil, TimeRange{}, now).Charts[0].Curve
 	if n := strings.Count(d, "M"); n != 2 {
 		t.Errorf("%d line segments for an hour with one gap: %s", n, d)
 	}
 	// The sample at minute 40 stays valid briefly, and the next segment starts at minute 50.
-	if a := newAxis(c); !strings.Contains(d, "M"+formatDecimal(1000*a.position(now.Add(-10*time.Minute)))+" ") {
+	if a := newAxis(c.Between(time.Time{}, time.Time{}), nil, ""); !strings.Contains(d, "M"+formatDecimal(1000*a.scale.Position(now.Add(-10*time.Minute)))+" ") {
 		t.Errorf("no line segment starts at the service restart: %s", d)
 	}
 }
 
 // The service's Content-Security-Policy forbids both.
-func TestProof_HasNoInlineStyleOrScript(t *testing.T) {
+func TestTimeline_HasNoInlineStyleOrScript(t *testing.T) {
 	page := renderSoakPage(t, statusWithDrills(), soakCurves())
 	if found := regexp.MustCompile(`style=|<style|<script>| on[a-z]+=`).FindString(page); found != "" {
 		t.Errorf("the page has %q", found)
@@ -117,7 +116,7 @@ func TestProof_HasNoInlineStyleOrScript(t *testing.T) {
 }
 
 func TestChart_SummaryComparesWithLimit(t *testing.T) {
-	p := NewProof(statusWithDrills(), soakCurves(), nil, TimeRange{}, now)
+	p := NewTimelinePage(statusWithDrills(), "/timeline", soakCurves(), nil, TimeRange{}, now)
 	for i, want := range []string{
 		"✗ Exceeded the limit of 15 s: 16.5 s, at 2027-01-02 02:34:05.",
 		"✓ Maximum 2 records, at 2027-01-02 02:04:05. The limit is 1000 records.",
@@ -130,36 +129,24 @@ func TestChart_SummaryComparesWithLimit(t *testing.T) {
 	}
 }
 
-// After the migration, there is nothing to compare, so the command would fail.
-func TestProof_OmitsCompareWhenFinished(t *testing.T) {
-	s := status.Status{Name: "payments", RunStatus: status.Finished}
-	if page := renderSoakPage(t, s, soakCurves()); strings.Contains(page, "migrator migration compare") || !strings.Contains(page, "runs without ZooKeeper") {
-		t.Error(page)
+func TestTimeline_GivesARollingRestartRoomBesideALongSoak(t *testing.T) {
+	var r series.Recorder
+	roll, soak := now.Add(-73*time.Hour), now.Add(-72*time.Hour-36*time.Minute)
+	for minute := range 24 {
+		at := roll.Add(time.Duration(minute) * time.Minute)
+		r.See(series.Sample{At: at, Plan: "hybrid", Values: series.Values{series.Write: 5}, Marks: []series.Mark{{At: at, Kind: series.Restart}}})
+	}
+	r.See(series.Sample{At: now, Plan: "dual-write", Values: series.Values{series.Write: 5}})
+	axis := NewTimelinePage(asking(), "/timeline", r.Curves(nil), []timeline.Event{{At: roll, Plan: "hybrid"}, {At: soak, Plan: "dual-write"}}, TimeRange{}, now).Axis
+	if len(axis.Bands) != 2 || len(axis.Marks) != 24 || axis.scale.Position(soak) < 0.4 {
+		t.Errorf("bands %v, marks %v", axis.Bands, axis.Marks)
 	}
 }
 
-func TestProof_ShowsPhasesAndSoakClockEvents(t *testing.T) {
-	c := soakCurves()
-	half := c.From.Add(c.Until.Sub(*c.From) / 2)
-	p := NewProof(statusWithDrills(), c, []timeline.Event{
-		{At: c.From.Add(-2 * time.Hour), Phase: cluster.Load},
-		{At: c.From.Add(-time.Hour), Phase: cluster.Hybrid},
-		{At: half, Phase: cluster.DualWrite},
-		{At: half, Text: "the soak started", SoakClock: true},
-		{At: half, Text: "paused"},
-		{At: *c.Until, Text: "the soak was reset", SoakClock: true},
-	}, TimeRange{}, now)
-	if want := []Band{{"0%", "50%", "hybrid", false}, {"50%", "50%", "dual-write", true}}; !slices.Equal(p.Bands, want) {
-		t.Errorf("bands %v, want %v", p.Bands, want)
-	}
-	if len(p.Clock) != 2 || p.Clock[0].Text != "the soak was reset" {
-		t.Errorf("clock events: %v", p.Clock)
-	}
-}
-
-func TestProof_RecommendsCompareOnlyDuringDualWrite(t *testing.T) {
-	for phase, want := range map[cluster.Phase]bool{cluster.Initial: false, cluster.Load: false, cluster.Hybrid: true} {
-		if page := renderSoakPage(t, status.Status{Name: "payments", Phase: &phase}, soakCurves()); strings.Contains(page, "migrator migration compare") != want {
+func TestChecksPage_OffersAComparisonOnlyDuringDualWrite(t *testing.T) {
+	for phase, want := range map[cluster.Phase]bool{cluster.Initial: false, cluster.Load: false, cluster.Hybrid: true, cluster.Finalize: false} {
+		page := renderPage(t, "checks-page", NewChecksPage(status.Status{Name: "payments", Phase: &phase}, "/checks", facts.Fact[facts.Preflight]{}, nil, now))
+		if strings.Contains(page, `id="compare"`) != want {
 			t.Errorf("in %s, want %t", phase, want)
 		}
 	}

@@ -45,20 +45,27 @@ type NodeMap struct {
 // maxTiles is the largest cluster in which healthy brokers also get a tile each.
 const maxTiles = 240
 
+// oneRow is the largest cluster that is shown without its racks.
+const oneRow = 6
+
 // maxBatchTiles keeps a restarting rack from pushing unhealthy brokers off the screen.
 const maxBatchTiles = 20
 
 func nodeMap(s status.Status) NodeMap {
 	var out NodeMap
-	racks, large := map[string]Rack{}, countBrokers(s) > maxTiles
+	racks, brokers := map[string]Rack{}, countBrokers(s)
+	large := brokers > maxTiles
 	for _, n := range s.Nodes {
 		t := tile(s, n)
 		if n.Role == cluster.Controller {
 			out.Controllers = append(out.Controllers, t)
 			continue
 		}
+		if brokers <= oneRow {
+			n.Rack = ""
+		}
 		rack := racks[n.Rack]
-		healthy := t.health == status.NodeHealthy || t.health == status.NodePending
+		healthy := t.health >= status.NodePending && t.Mark == ""
 		if large && (healthy && !t.InBatch || t.health == status.NodeRestarting && len(s.Step.Batch) > maxBatchTiles) {
 			rack.Folded = countTile(rack.Folded, t)
 		} else {
@@ -87,7 +94,7 @@ func byRackName(a, b string) int {
 func countTile(counts []TileCount, t Tile) []TileCount {
 	i := slices.IndexFunc(counts, func(c TileCount) bool { return c.State == t.State && c.Word == t.Word })
 	if i < 0 {
-		return append(counts, TileCount{t.Mark, t.State, t.Word, 1, t.InBatch})
+		return append(counts, TileCount{strings.TrimPrefix(t.Mark, "★"), t.State, t.Word, 1, t.InBatch})
 	}
 	counts[i].Count++
 	return counts
@@ -114,13 +121,25 @@ var tileStyles = map[status.NodeState]struct{ mark, class string }{
 	status.NodeHealthy:    {"✓", "done"},
 }
 
+// tile shows a healthy broker's mode in place of its health.
 func tile(s status.Status, n status.Node) Tile {
+	t := healthTile(s, n)
+	if healthy := t.health >= status.NodePending && n.Mode != nil; healthy && n.Role == cluster.Broker && !n.RestartPending {
+		t.Mark, t.State, t.Word = strings.TrimPrefix(t.Mark, "✓"), "mode-"+string(*n.Mode), n.Mode.Name()
+	}
+	return t
+}
+
+func healthTile(s status.Status, n status.Node) Tile {
 	health := s.HealthOf(n)
 	style := tileStyles[health.State]
 	t := Tile{ID: n.ID, Mark: style.mark, State: style.class, Word: health.Text, InBatch: s.InBatch(n.ID), health: health.State,
 		Title: fmt.Sprintf("%s %d: %s", n.Role, n.ID, health.Text)}
 	if health.State == status.NodeUnknown {
 		t.Title += ": " + n.Unknown
+	} else if n.RestartPending && health.State >= status.NodePending {
+		t.Mark, t.State, t.Word = "✎", "edited", "needs a restart for an accepted edit"
+		t.Title += "; " + t.Word
 	}
 	return t
 }

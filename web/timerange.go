@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"migrator/internal/history/series"
-	"migrator/internal/history/timeline"
 )
 
 // TimeRange selects what the charts show. The zero value is the whole migration.
@@ -42,14 +41,10 @@ func ParseTimeRange(query url.Values) (r TimeRange, err error) {
 }
 
 func (r TimeRange) apply(c series.Curves, now time.Time) series.Curves {
-	switch {
-	case r.Last > 0:
+	if r.Last > 0 {
 		return c.Between(now.Add(-r.Last), time.Time{})
-	case r != TimeRange{}:
-		return c.Between(r.From, r.Until)
-	default:
-		return c
 	}
+	return c.Between(r.From, r.Until)
 }
 
 // query continues the page's URL.
@@ -82,23 +77,16 @@ func fieldValue(t time.Time) string {
 // maxPhaseRanges bounds the list after repeated reverts.
 const maxPhaseRanges = 5
 
-func rangeFilters(page string, chosen TimeRange, events []timeline.Event) []Filter {
+func rangeFilters(page string, chosen TimeRange, spans []series.Span) []Filter {
 	filter := func(title string, r TimeRange) Filter {
 		return Filter{Title: title, URL: page + r.query(), Here: r.query() == chosen.query()}
 	}
 	var phases []Filter
-	var until time.Time
-	for _, e := range slices.Backward(events) {
-		if e.Phase != "" && len(phases) < maxPhaseRanges {
-			phases, until = slices.Insert(phases, 0, filter(string(e.Phase), TimeRange{From: e.At, Until: until})), e.At
+	for _, s := range slices.Backward(spans) {
+		if s.Name != "" && len(phases) < maxPhaseRanges {
+			phases = slices.Insert(phases, 0, filter(s.Name, TimeRange{From: s.From, Until: s.Until}))
 		}
 	}
 	return append([]Filter{filter("All", TimeRange{}), filter("Last 15 min", TimeRange{Last: 15 * time.Minute}), filter("Last hour", TimeRange{Last: time.Hour}),
 		filter("Last 24 h", TimeRange{Last: 24 * time.Hour})}, phases...)
-}
-
-// zoom is the URL of a quarter of the axis around a part of it.
-func (a axis) zoom(part float64) string {
-	center, half := a.from.Add(time.Duration(part*float64(a.span))), max(a.span/8, 15*time.Second)
-	return a.page + TimeRange{From: center.Add(-half), Until: center.Add(half)}.query()
 }

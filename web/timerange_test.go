@@ -23,10 +23,10 @@ func TestCharts_ZoomIntoTheSelectedPart(t *testing.T) {
 	for minute := range 60 {
 		r.See(series.Sample{At: now.Add(time.Duration(minute-59) * time.Minute), Values: series.Values{series.Write: float64(100 + minute)}})
 	}
-	whole := NewProof(asking(), r.Curves(nil), nil, TimeRange{}, now).Charts[0]
+	whole := NewTimelinePage(asking(), "/timeline", r.Curves(nil), nil, TimeRange{}, now).Charts[0]
 	link, _ := url.Parse(whole.Rows[0].Zoom)
 	chosen, err := ParseTimeRange(link.Query())
-	page := NewProof(asking(), r.Curves(nil), nil, chosen, now)
+	page := NewTimelinePage(asking(), "/timeline", r.Curves(nil), nil, chosen, now)
 	if err != nil || !strings.Contains(whole.Summary, "159 ms") || !strings.Contains(page.Charts[0].Summary, "108 ms") || page.Again != link.String() {
 		t.Errorf("%q, then %q at %s (%v)", whole.Summary, page.Charts[0].Summary, page.Again, err)
 	}

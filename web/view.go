@@ -1,21 +1,16 @@
 package web
 
 import (
-	"cmp"
-	"fmt"
 	"net/url"
 	"slices"
 	"strings"
 	"time"
 
 	"migrator/internal/base/cmdline"
-	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
 	"migrator/internal/history/timeline"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/facts"
-	"migrator/internal/phases/catalog"
 )
 
 // View is all that the templates see.
@@ -39,20 +34,19 @@ type Migration struct {
 	Lasts  *Age // since the story is so
 	Stale  bool
 	NodeMap
-	Calm                string       // replaces cause and action while all is going as planned
-	CommandLines        []status.Act // equal to the buttons
-	Metrics             []Metric
-	RevertCard          RevertCard
-	Checklist, Required *Checklist
-	Activity            []Line // newest first
-	Remedy              *NodeLink
-	Banner              Banner
-	Suspects            []NodeLink
-	Clients             string
-	SoakLine            string
-	Work                string // of the plan that is offered or runs
-	GateLine            string
-	Commands            Commands
+	Calm         string       // replaces cause and action while all is going as planned
+	CommandLines []status.Act // equal to the buttons
+	Metrics      []Metric
+	RevertCard   RevertCard
+	Checklist    *Checklist
+	Picture      Picture
+	Chart        Chart
+	Axis         Axis
+	Activity     []Line // newest first
+	Remedy       *NodeLink
+	Banner       Banner
+	Suspects     []NodeLink
+	Commands     Commands
 }
 
 // Commands are the command lines equal to the buttons.
@@ -90,18 +84,13 @@ type Node struct {
 	Name, Mode, Wanted, Registered, Running, Lag, ISR, Restarted, RestartedAt string
 }
 
-// Drill is one run in words.
-type Drill struct {
-	facts.Drill
-	Verdict, Unavailable, Leader, DualWrite, Epochs string
-}
-
 const staleAfter = 30 * time.Second
 
 // Recent is what the overview shows beside the status.
 type Recent struct {
 	Curves series.Curves
-	Events []timeline.Event // oldest first
+	Rows   []timeline.Row // oldest first
+	Spans  []series.Span
 }
 
 // NewView puts a status into words as of now; shown may be nil.
@@ -112,68 +101,30 @@ func NewView(shown *status.Status, recent Recent, notice *Notice, now time.Time)
 	v := View{Frame: NewFrame(*shown, "/", notice), M: migration(*shown, now)}
 	v.Fragment = "/fragment?name=" + url.QueryEscape(shown.Name)
 	v.M.Metrics = metrics(*shown, recent.Curves)
-	for _, e := range slices.Backward(recent.Events) {
-		v.M.Activity = append(v.M.Activity, line(shown.Name, e))
+	curves := recent.Curves.Between(time.Time{}, time.Time{})
+	v.M.Axis = newAxis(curves, recent.Spans, "/timeline?name="+url.QueryEscape(shown.Name))
+	v.M.Chart = chartSpecs()[0].chart(curves, v.M.Axis)
+	for _, row := range slices.Backward(recent.Rows) {
+		l := line(shown.Name, row.Event)
+		if l.Time = row.At.UTC().Format("15:04"); now.Sub(row.At) > 12*time.Hour {
+			l.Time = row.At.UTC().Format("Jan 2")
+		}
+		v.M.Activity = append(v.M.Activity, l)
 	}
 	return v
 }
 
 func migration(s status.Status, now time.Time) *Migration {
 	m := &Migration{Status: s, Ribbon: ribbon(s), Seen: age(s.ObservedAt, now), Lasts: stateAge(s, now), Stale: stale(s, now),
-		NodeMap: nodeMap(s), Clients: clients(s.Canary), Commands: commands(s),
-		Calm: calm(s), Banner: newBanner(s), RevertCard: revertCard(s), Checklist: stepChecklist(s, now), Required: finalizeChecklist(s)}
-	if s.Soak != nil { // the banner explains a pause
-		m.SoakLine = soakProgress(*s.Soak)
-	}
-	if s.Plan != nil {
-		m.Work = catalog.Title(s.Plan.Name)
-	}
+		NodeMap: nodeMap(s), Picture: pictureOf(s), Commands: commands(s), Calm: calm(s), Banner: newBanner(s), RevertCard: revertCard(s), Checklist: checklist(s, now)}
 	if lead, ok := s.Lead(); ok && !lead.Recovering {
 		m.Suspects = nodeLinks(s, lead.Nodes)
 		if commands := s.Commands(); len(commands) > 0 && s.Actions()[0].Command != nil {
 			m.Remedy = remedyLink(s, commands[0])
 		}
 	}
-	m.GateLine = gateLine(s)
 	m.CommandLines = commandLines(s, m.Commands, m.Banner.Later)
 	return m
-}
-
-func countGates(s status.Status) (passing, asked int) {
-	for _, g := range s.Gates {
-		if g.Verdict == "pass" {
-			passing++
-		}
-		if g.Verdict == "pass" || !g.Later {
-			asked++
-		}
-	}
-	return passing, asked
-}
-
-// gateLine tells the gates that migrator is waiting for from those that are in trouble.
-func gateLine(s status.Status) string {
-	count, first := map[string]int{}, map[string]string{}
-	for _, g := range s.Gates {
-		switch {
-		case g.Later && g.Verdict != "pass":
-		case g.Pending:
-			count["being checked"]++
-		default:
-			if count[g.Verdict]++; g.Verdict != "pass" {
-				first[g.Verdict] = cmp.Or(first[g.Verdict], g.Name)
-			}
-		}
-	}
-	var parts []string
-	for _, word := range []string{"pass", "being checked", "fail", "unknown"} {
-		if name := first[word]; name != "" {
-			parts = append(parts, fmt.Sprintf("%d %s (%s)", count[word], word, humanize.Sample([]string{name}, count[word])))
-		} else if count[word] > 0 {
-			parts = append(parts, fmt.Sprint(count[word], " ", word))
-		}
-	}
-	return cmp.Or(strings.Join(parts, ", "), "none evaluated yet")
 }
 
 func commandLines(s status.Status, c Commands, later []status.Remedy) []status.Act {
@@ -235,7 +186,7 @@ func commands(s status.Status) Commands {
 		return c
 	}
 	c.CanAdvance, c.Ask = true, s.Plan.Final()
-	c.Advance = cmdline.For(s.Name, "migrator advance --digest %v", s.Plan.Digest).String()
+	c.Advance = cmdline.For(s.Name, "migrator advance --digest %v", shortDigest(s.Plan)).String()
 	return c
 }
 
@@ -263,6 +214,6 @@ func icon(verdict string) string {
 	case "warning":
 		return "!"
 	default:
-		return "·"
+		return "○"
 	}
 }

@@ -47,7 +47,7 @@ func asking() status.Status {
 		Canary: &facts.Felt{Sent: 100, Acked: 100, LongestStallMS: 310.5},
 		Story:  status.Story{State: status.StoryYourTurn, Headline: "Ready to finalize the migration. This cannot be reverted.", Why: "the soak and the failover drills have passed", ToDo: "Review the plan, then confirm it with the name of the migration."},
 		Plan: &status.Plan{Name: "finalize", Phase: cluster.Finalize, Digest: "9c1b", Approval: true, Steps: []status.StepView{{State: "planned",
-			Step: plan.Step{ID: "roll-controller-3002", Kind: plan.Roll, Sentence: "restart controller 3002 in kraft mode", Batch: []int32{3002}, Undo: "enable migration again", Expected: ptr(10.0),
+			Step: plan.Step{ID: "roll-controller-3002", Kind: plan.Roll, Sentence: "restart controller 3002 in KRaft mode", Batch: []int32{3002}, Undo: "enable migration again", Expected: ptr(10.0),
 				Diffs: []plan.Diff{{Node: 3002, Path: "/etc/kafka/controller.properties", Unified: "-zookeeper.metadata.migration.enable=true\n", Reasons: []plan.Reason{{Key: "zookeeper.metadata.migration.enable", Op: "remove", Reason: "with migration disabled finalizes the migration", Source: "manual"}}}}}}}},
 	}
 }

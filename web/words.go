@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -15,7 +16,7 @@ import (
 const none = "—"
 
 func node(s status.Status, n status.Node, now time.Time) Node {
-	out := Node{Node: n, Tile: tile(s, n), URL: nodeURL(s.Name, n.ID), Name: fmt.Sprintf("%s %d", n.Role, n.ID), Mode: none, Wanted: none, Registered: yesNo(n.Registered), Running: yesNo(n.Running),
+	out := Node{Node: n, Tile: healthTile(s, n), URL: nodeURL(s.Name, n.ID), Name: fmt.Sprintf("%s %d", n.Role, n.ID), Mode: none, Wanted: none, Registered: yesNo(n.Registered), Running: yesNo(n.Running),
 		Lag: none, ISR: yesNo(n.ISRFull), Restarted: none, RestartedAt: ago(n.LastRestart, now)}
 	if n.Role == cluster.Controller {
 		out.ISR = none // it has no partitions
@@ -24,12 +25,12 @@ func node(s status.Status, n status.Node, now time.Time) Node {
 		out.Restarted = status.Lasting(now.Sub(*n.LastRestart).Seconds()) + " ago"
 	}
 	if n.Mode != nil {
-		out.Mode = string(*n.Mode)
+		out.Mode = n.Mode.Name()
 	} else {
 		out.Mode = "? unknown: " + n.Unknown
 	}
 	if n.WantedMode != nil {
-		out.Wanted = string(*n.WantedMode)
+		out.Wanted = n.WantedMode.Name()
 	}
 	if n.Lag != nil {
 		out.Lag = fmt.Sprint(*n.Lag)
@@ -64,35 +65,6 @@ func soak(s *status.Soak) string {
 
 func soakProgress(s status.Soak) string {
 	return fmt.Sprintf("%s of %s completed in %s", status.Lasting(s.ElapsedSeconds), status.Lasting(s.RequiredSeconds), s.Phase)
-}
-
-func drill(d facts.Drill) Drill {
-	out := Drill{Drill: d, Verdict: "✗ fail", Unavailable: millis(d.UnavailableMS), Leader: millis(d.LeaderMS), DualWrite: millis(d.DualWriteMS), Epochs: none}
-	if d.Kind == "baseline" {
-		out.Kind = "ZooKeeper-mode baseline"
-	}
-	if d.Passed {
-		out.Verdict = "✓ pass"
-	}
-	if d.EpochBefore != nil && d.EpochAfter != nil {
-		out.Epochs = fmt.Sprintf("%d to %d", *d.EpochBefore, *d.EpochAfter)
-	}
-	return out
-}
-
-func millis(v *int64) string {
-	if v == nil {
-		return none
-	}
-	return fmt.Sprintf("%d ms", *v)
-}
-
-// left is empty where nobody can tell.
-func left(seconds *float64) string {
-	if seconds == nil {
-		return ""
-	}
-	return status.Lasting(*seconds)
 }
 
 // Age is how long ago something was. The browser counts on from the seconds, so a
@@ -155,7 +127,7 @@ func clients(c *facts.Felt) string {
 	if c == nil {
 		return "no records written yet"
 	}
-	text := fmt.Sprintf("%d records acknowledged, %d lost, longest stall of the whole migration %s", c.Acked, c.Lost, millisInWords(c.LongestStallMS))
+	text := fmt.Sprintf("%s records acknowledged, %d lost, longest stall of the whole migration %s", humanize.Thousands(int(c.Acked)), c.Lost, millisInWords(c.LongestStallMS))
 	if probes := c.Describe(); probes != "" {
 		text += "; " + probes
 	}
@@ -175,4 +147,8 @@ func ago(t *time.Time, now time.Time) string {
 		return none
 	}
 	return fmt.Sprintf("%s ago (%s UTC)", status.Lasting(now.Sub(*t).Seconds()), t.UTC().Format("2 Jan 15:04:05"))
+}
+
+func counted(n int, noun string) string {
+	return humanize.Thousands(n) + " " + humanize.Plural(n, noun, noun+"s")
 }

@@ -47,6 +47,7 @@ now. Its gates are evaluated again at the start, and a changed digest cancels th
 	}
 	serverFlag(cmd)
 	jsonFlag(cmd, &f.json)
+	allFlag(cmd)
 	cmd.Flags().StringVar(&f.order.Digest, "digest", "", "digest of the plan that you reviewed")
 	cmd.Flags().StringVar(&f.order.Confirm, "confirm", "", "the migration's name, to confirm an irreversible plan")
 	cmd.Flags().StringVar(&f.order.Accept, "accept", "", "override a failing availability gate, or declare a broker such as broker-3 lost")
@@ -128,19 +129,8 @@ func chooseDigest(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 		}
 		return f.order, &answered{code: exitWaiting}
 	}
-	if err := printPlan(cmd.OutOrStdout(), name, s.Plan, false); err != nil {
+	if err := presentPlan(cmd, name, s.Plan); err != nil {
 		return f.order, err
-	}
-	for _, p := range s.Problems {
-		fmt.Fprintln(cmd.ErrOrStderr(), sanitize.Lines("Problem: "+p.Headline))
-	}
-	for _, r := range s.Remedies {
-		fmt.Fprintln(cmd.ErrOrStderr(), sanitize.Lines("Action: "+status.Instruction(r.Action, r.Command)))
-	}
-	if s.Plan.Final() {
-		for _, incident := range s.RecentIncidents(time.Now()) {
-			fmt.Fprintln(cmd.ErrOrStderr(), sanitize.Lines("Recent incident: "+incident))
-		}
 	}
 	f.order.Digest = s.Plan.Digest
 	switch {
@@ -194,7 +184,9 @@ func askFor(cmd *cobra.Command, word, question string) error {
 
 // promptLine prompts for one line, which must be accepted.
 func promptLine(cmd *cobra.Command, question string, accepts func(line string) bool) error {
-	fmt.Fprint(cmd.ErrOrStderr(), question)
+	out := newScreen(cmd.ErrOrStderr())
+	out.paragraph(plain, question)
+	fmt.Fprint(cmd.ErrOrStderr(), strings.TrimSuffix(out.take(), "\n")+" ")
 	line, err := bufio.NewReader(limit.Answer.Reader(cmd.InOrStdin())).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		return fmt.Errorf("read the response: %w", err)
@@ -225,7 +217,9 @@ func sayResult(cmd *cobra.Command, s status.Status, asJSON bool) error {
 	if asJSON {
 		return printJSON(cmd.OutOrStdout(), s)
 	}
-	return printText(cmd.OutOrStdout(), fmt.Sprintf("%s: %s, %s: %s\n", s.Name, s.Position(), s.State(), headline(s)))
+	out := newScreen(cmd.OutOrStdout())
+	out.paragraph(plain, fmt.Sprintf("%s: %s, %s: %s", s.Name, s.Position(), s.State(), headline(s)))
+	return out.flush()
 }
 
 // halfway: the approval counts, and the plan waits for another person's.

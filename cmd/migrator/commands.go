@@ -24,7 +24,7 @@ func addCommands(root *cobra.Command) {
 	section("subjects", "More commands, by subject:",
 		newSubject("migration", "follow, verify and document one migration",
 			moved(newWatchCommand), moved(newWaitCommand), moved(newJournalCommand), moved(newAuditCommand), moved(newDrillCommand), moved(newEvidenceCommand), moved(newExportCommand),
-			newSkipCommand(), moved(newWithdrawCommand), moved(newAbandonCommand), moved(newRepairCommand), moved(newRehearsalCommand), moved(newPhasesCommand)),
+			newApplicationsCommand(), newSkipCommand(), moved(newWithdrawCommand), moved(newAbandonCommand), moved(newRepairCommand), moved(newRehearsalCommand), moved(newPhasesCommand)),
 		newSubject("fleet", "review, approve and pause many clusters together",
 			newFleetStatusCommand(), newFleetReadinessCommand(), newFleetCalendarCommand(), newFleetReviewCommand(), newFleetApproveCommand(), newFleetPauseCommand(), newFleetResumeCommand(), newFleetWithdrawCommand()),
 		newSubject("node", "install the controllers; read a node's logs; add, replace or remove a broker",

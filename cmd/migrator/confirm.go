@@ -40,5 +40,5 @@ func showForApproval(cmd *cobra.Command, name string, r *client.Refusal, asJSON 
 	if asJSON {
 		return errors.Join(printJSON(cmd.OutOrStdout(), planDoc{r.Plan}), &answered{code: exitWaiting})
 	}
-	return printPlan(cmd.OutOrStdout(), name, r.Plan, false)
+	return presentPlan(cmd, name, r.Plan)
 }

@@ -50,7 +50,7 @@ func orSimulated(cmd *cobra.Command, show func(*cobra.Command, demo.Inspection) 
 		}
 		var unsupported error
 		cmd.Flags().Visit(func(f *pflag.Flag) {
-			if !slices.Contains([]string{"all", "json", "journey", "log-level"}, f.Name) {
+			if !slices.Contains([]string{"all", "json", "journey", "log-level", "server"}, f.Name) {
 				unsupported = usagef("--%s needs a real cluster, and %s is simulated: omit it", f.Name, seen.Status.Name)
 			}
 		})

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os/signal"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -25,34 +27,46 @@ const quietFor = 5 * time.Second
 // follow shows progress on stderr until a person is needed, or it is finished
 // or blocked.
 func follow(cmd *cobra.Command, c *client.Client, name string) (status.Status, error) {
-	ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGTERM, syscall.SIGINT)
-	defer stop()
-	var last status.Status
-	var p progress
-	err := c.Watch(ctx, name, func(s status.Status) bool {
-		last = s
-		if line, ok := p.line(s, time.Now()); ok {
-			fmt.Fprintln(cmd.ErrOrStderr(), line)
-		}
-		switch s.RunStatus {
-		case status.NeedsApproval, status.Finished, status.Blocked, status.Paused:
-			return true
-		default:
-			return false
-		}
-	}, connectionNotice(cmd))
+	last, err := watch(cmd, c, name, cmd.ErrOrStderr(), status.NeedsApproval, status.Finished, status.Blocked, status.Paused)
 	if errors.Is(err, context.Canceled) {
-		return last, &answered{code: exitFailed, text: "stopped following, but the plan continues in the service.\n" +
-			"  To pause it:     " + cmdline.For(name, "migrator pause").String() + "\n" +
-			"  To follow again: " + cmdline.For(name, "migrator migration watch").String()}
+		return last, &answered{code: exitFailed, text: "stopped watching, but the plan continues in the service.\n" +
+			"  Pause it:     " + cmdline.For(name, "migrator pause").String() + "\n" +
+			"  Watch again:  " + cmdline.For(name, "migrator status --watch").String()}
 	}
 	return last, err
 }
 
+// watch shows a migration until it reaches one of the given states, or until Ctrl-C. A terminal gets
+// a live view, and anything else gets one line for each change.
+func watch(cmd *cobra.Command, c *client.Client, name string, out io.Writer, until ...status.RunStatus) (last status.Status, err error) {
+	ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGTERM, syscall.SIGINT)
+	defer stop()
+	var p progress
+	var broken error
+	show, reachable := func(s status.Status) {
+		if line, ok := p.line(s, time.Now()); ok {
+			_, broken = fmt.Fprintln(out, line)
+		}
+	}, connectionNotice(cmd)
+	if canRedraw(out) {
+		view := startLiveView(ctx, out, c, "Ctrl-C stops watching. A running plan continues.")
+		defer view.Close()
+		show, reachable = view.Show, view.setReachable
+	}
+	err = c.Watch(ctx, name, func(s status.Status) bool {
+		last = s
+		show(s)
+		return broken != nil || slices.Contains(until, s.RunStatus)
+	}, reachable)
+	return last, errors.Join(err, broken)
+}
+
+const serviceLost = "The service does not respond, so the state of the plan is unknown. Reconnecting."
+
 // connectionNotice keeps a lost service from looking like a step that takes long.
 func connectionNotice(cmd *cobra.Command) func(reachable bool) {
 	return func(reachable bool) {
-		text := "The service does not respond, so the state of the plan is unknown. Reconnecting."
+		text := serviceLost
 		if reachable {
 			text = "The service responds again."
 		}
@@ -98,7 +112,7 @@ func oneLine(s status.Status, now time.Time) string {
 		line += " " + status.Advice(s.Story.ToDo)
 	}
 	if s.ETASeconds != nil && s.RunStatus == status.Executing {
-		line += " (about " + status.Lasting(*s.ETASeconds) + " left)"
+		line += " (about " + humanize.Span(status.Seconds(*s.ETASeconds)) + " left)"
 	}
 	return sanitize.Lines(line)
 }

@@ -19,12 +19,12 @@ import (
 )
 
 func newJournalCommand() *cobra.Command {
-	var asJSON, raw bool
+	var asJSON, raw, all bool
 	var after uint64
 	cmd := &cobra.Command{
 		Use:   "history [NAME]",
 		Short: "print the approvals, steps and incidents of a migration, oldest first",
-		Long: `history prints one line for each event, as on the dashboard's History page.
+		Long: `history prints one line for each event, and one for each rolling restart.
 --raw, --after and the alias journal print one row for each journal entry instead.`,
 		Example: "  migrator migration history payments\n  migrator migration history payments --after 120 --json",
 		Args:    cobra.MaximumNArgs(1),
@@ -39,38 +39,48 @@ func newJournalCommand() *cobra.Command {
 			if raw || cmd.Flags().Changed("after") || cmd.CalledAs() == "journal" {
 				return printJournal(cmd.OutOrStdout(), entries)
 			}
-			return printHistory(cmd.OutOrStdout(), entries)
+			return printHistory(cmd.OutOrStdout(), entries, all)
 		}),
 	}
 	serverFlag(cmd)
 	jsonFlag(cmd, &asJSON)
+	cmd.Flags().BoolVar(&all, "all", false, "print each step of a rolling restart")
 	cmd.Flags().BoolVar(&raw, "raw", false, "print one row for each journal entry")
 	cmd.Flags().Uint64Var(&after, "after", 0, "print only entries after this sequence number")
 	return cmd
 }
 
-func printHistory(w io.Writer, entries []journal.Entry) error {
+func printHistory(w io.Writer, entries []journal.Entry, everyRestart bool) error {
 	events, err := evidence.Events(entries)
 	if err != nil {
 		return err
 	}
-	var b strings.Builder
-	for _, e := range timeline.List(events) {
-		text := humanize.Capitalize(e.Text)
-		if e.Who != "" {
-			text = e.Who + " " + e.Text
+	out := newScreen(w)
+	for _, row := range timeline.Rows(timeline.List(events)) {
+		if !everyRestart || len(row.Parts) == 0 {
+			row.Parts = []timeline.Event{row.Event}
 		}
-		if !e.Incident && (e.End == timeline.Failed || e.End == timeline.Running) {
-			text += " [" + string(e.End) + "]"
+		for _, e := range row.Parts {
+			out.hang(faint, fmt.Sprintf("%6d  %s  ", e.Seq, utc(e.At)), span{plain, eventText(e)})
 		}
-		for _, more := range []string{e.Detail, e.Why} {
-			if more != "" {
-				text += " (" + more + ")"
-			}
-		}
-		fmt.Fprintf(&b, "%6d  %s  %s\n", e.Seq, utc(e.At), text)
 	}
-	return printText(w, b.String())
+	return out.flush()
+}
+
+func eventText(e timeline.Event) string {
+	text := humanize.Capitalize(e.Text)
+	if e.Who != "" {
+		text = e.Who + " " + e.Text
+	}
+	if e.End == timeline.Running {
+		text = "In progress: " + e.Text
+	}
+	for _, more := range []string{e.Detail, e.Why} {
+		if more != "" {
+			text += " (" + more + ")"
+		}
+	}
+	return text
 }
 
 func printJournal(w io.Writer, entries []journal.Entry) error {

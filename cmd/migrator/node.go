@@ -39,6 +39,7 @@ prompts for confirmation. In a script without --digest, it prints the plan and e
 	}
 	serverFlag(cmd)
 	jsonFlag(cmd, &f.json)
+	allFlag(cmd)
 	cmd.Flags().Int32Var(f.order.Node, "node", 0, "broker ID")
 	cmd.Flags().StringVar(&f.order.Digest, "digest", "", "digest of the plan that you reviewed")
 	return cmd

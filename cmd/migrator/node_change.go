@@ -54,6 +54,7 @@ At a terminal, the command prints its plan and prompts for confirmation. In a sc
 	}
 	serverFlag(cmd)
 	jsonFlag(cmd, &f.json)
+	allFlag(cmd)
 	if nodeUsage != "" {
 		cmd.Flags().StringVar(&nodes, "node", "", nodeUsage)
 	}

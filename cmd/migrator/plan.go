@@ -23,18 +23,19 @@ import (
 
 func newPlanCommand() *cobra.Command {
 	var path, phase string
-	var asJSON, everyStep bool
+	var asJSON bool
 	var b book
 	var j upgradeFlags
 	cmd := &cobra.Command{
 		Use:   "plan [NAME] [--config FILE] [--phase PHASE | --revert load|initial|software | --journey] [--runbook [--out DIR]]",
 		Short: "show the next plan: its steps, property diffs, estimated time and digest",
 		Long: `plan reads the cluster and prints the next plan. It changes nothing. For the same cluster
-state and configuration, the digest equals that of the service. The service can still offer
-a different plan, because only it knows which soaks and drills have passed.
+state and configuration, the digest equals that of the service. Only the service knows which
+soaks and drills have passed, and how long restarts take. If it responds, plan therefore prints
+the plan that it offers.
 
-Identical steps and diffs are printed once, and a node whose diff differs from the majority
-is marked as an outlier. plan exits 3 if a gate or a preflight finding blocks the next plan.
+Identical steps and diffs are printed once, and the summary warns of a node whose diff differs
+from the majority. plan exits 3 if a gate or a preflight finding blocks the next plan.
 
 --journey prints all plans up to Kafka 4.x, with their restarts and estimated times, for
 both upgrade routes. It requires the software key in migrations.yaml.
@@ -86,19 +87,24 @@ does not.`,
 			if b.runbook {
 				return b.print(cmd.OutOrStdout(), built, s, m)
 			}
-			if phase == "" && built.Plan.Phase == cluster.DualWrite {
-				fmt.Fprintln(cmd.ErrOrStderr(), "only the service knows whether the soak and the drills have passed; --phase finalize shows the plan that follows them")
-			}
 			shown := status.Planned(built.Plan, phases.NeedsApproval(m, built.Plan))
 			shown.Timing = schedule.Describe(m.Windows, built.Plan, time.Now())
-			shown.Choices = planner.Choices(planner.Inputs{Migration: m, Snapshot: s.Snapshot}, built.Plan)
+			withoutService(m).Summarize(shown, time.Now())
+			isNext := phase == "" && !built.Plan.Revert
+			if isNext {
+				shown = preferOffered(cmd, m.Name, s.ClusterID, shown)
+			}
+			isBuilt := shown.Digest == built.Plan.Digest
+			if isBuilt {
+				shown.Choices = planner.Choices(planner.Inputs{Migration: m, Snapshot: s.Snapshot}, built.Plan)
+			}
 			if asJSON {
 				err = printJSON(cmd.OutOrStdout(), planDoc{shown})
 			} else {
-				err = printPlan(cmd.OutOrStdout(), m.Name, shown, everyStep)
+				err = printPlan(cmd.OutOrStdout(), m.Name, shown, isSet(cmd, "all"))
 			}
-			if err != nil || phase != "" || built.Plan.Revert {
-				return err // a preview of a later plan, or a revert, which no finding blocks
+			if err != nil || !isNext || !isBuilt {
+				return err // no finding blocks a preview of a later plan, a revert, or what the service offers
 			}
 			return checkCanStart(cmd, s, m, path)
 		},
@@ -106,7 +112,8 @@ does not.`,
 	configFlag(cmd, &path)
 	jsonFlag(cmd, &asJSON)
 	cmd.Flags().StringVar(&phase, "phase", "", "show the plan of this phase instead of the next plan; during an upgrade, also a plan name")
-	cmd.Flags().BoolVar(&everyStep, "all", false, "print every step and diff, instead of grouping identical ones")
+	allFlag(cmd)
+	serverFlag(cmd)
 	b.flags(cmd)
 	j.flags(cmd)
 	return orSimulated(cmd, showSimulatedPlan)

@@ -62,7 +62,7 @@ func writeStatus(b *strings.Builder, s status.Status) {
 	if s.Applications != nil {
 		value, note := s.Applications.Describe()
 		fmt.Fprintf(b, "  working applications: %s\n", strings.TrimSuffix(strings.ToLower(value)+", "+note, ", "))
-		for _, incident := range s.Applications.Open() {
+		for _, incident := range s.Applications.Unresolved() {
 			fmt.Fprintf(b, "    %s\n", incident)
 		}
 	}
@@ -164,6 +164,9 @@ func writeNodes(b *strings.Builder, s status.Status) {
 		}
 		if n.WantedMode != nil && (n.Mode == nil || *n.WantedMode != *n.Mode) {
 			notes = append(notes, "planned: "+string(*n.WantedMode))
+		}
+		if n.RestartPending {
+			notes = append(notes, "needs a restart for an accepted edit")
 		}
 		if len(notes) > 0 {
 			health.Text += " (" + strings.Join(notes, ", ") + ")"

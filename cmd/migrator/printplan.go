@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"migrator/internal/base/humanize"
-	"migrator/internal/base/shellquote"
 	"migrator/internal/engine/status"
-	"migrator/internal/phases/diffgroup"
-	"migrator/internal/phases/plan"
+	"migrator/web"
 )
 
 // planDoc is what `plan --json` and `advance --json` print.
@@ -18,202 +18,114 @@ type planDoc struct {
 	Plan *status.Plan `json:"plan"`
 }
 
-// printPlan prints the plan as a person reads it; the digest stands below the diffs.
-// Unless everyStep is set, what repeats an earlier step is only referred to.
-func printPlan(w io.Writer, name string, p *status.Plan, everyStep bool) error {
-	pp := planPrinter{screen: newScreen(w), diffs: p.DiffGroups(), everyStep: everyStep, reasons: map[string]bool{}}
-	title := "Plan " + p.Goal()
-	if p.Revert {
-		title = "Revert to " + p.Goal()
-	} else if p.Name == "drill" {
-		title = "Drill in " + p.Goal()
+func allFlag(cmd *cobra.Command) {
+	cmd.Flags().Bool("all", false, "print every step of the plan with its gates, commands, undo text and diffs")
+}
+
+// printPlan prints the steps and the diffs, and ends with the summary and the digest.
+func printPlan(w io.Writer, name string, p *status.Plan, all bool) error {
+	details, warnings, summary := formatPlan(w, name, p, all)
+	_, err := io.WriteString(w, details+warnings+summary)
+	return err
+}
+
+// promptRows is the room that a prompt needs below a summary.
+const promptRows = 1
+
+// presentPlan prints a plan before its approval. At a terminal, warnings that would scroll away
+// get their own screen.
+func presentPlan(cmd *cobra.Command, name string, p *status.Plan) error {
+	out := cmd.OutOrStdout()
+	details, warnings, summary := formatPlan(out, name, p, isSet(cmd, "all"))
+	_, height := terminalSize(out)
+	fmt.Fprint(out, details)
+	rest, room := slices.Collect(strings.Lines(warnings+summary)), height-promptRows
+	last := min(strings.Count(summary, "\n"), room)
+	for paged := isTerminal(cmd.InOrStdin()) && room > 0; paged && len(rest) > room; {
+		shown := min(len(rest)-last, room)
+		fmt.Fprint(out, strings.Join(rest[:shown], ""))
+		if err := promptLine(cmd, "Press Enter to read on:", func(string) bool { return true }); err != nil {
+			return err
+		}
+		rest = rest[shown:]
 	}
-	pp.styled(bold, "%s for %s: %s\n", title, name, humanize.Count(len(p.Steps), "step", "steps"))
-	pp.printOutliers(p.Steps)
-	for i := 0; i < len(p.Steps); {
-		i = pp.printFrom(p.Steps, i)
+	_, err := io.WriteString(out, strings.Join(rest, ""))
+	return err
+}
+
+// formatPlan returns the three parts of a plan's text, in the order in which they are printed.
+func formatPlan(w io.Writer, name string, p *status.Plan, all bool) (details, warnings, summary string) {
+	out := newScreen(w)
+	out.styled(bold, "%s %s for %s: %s\n", map[bool]string{true: "Revert to", false: "Plan"}[p.Revert], p.Goal(), name, humanize.Count(len(p.Steps), "step", "steps"))
+	if all || p.Summary == nil {
+		writeEveryStep(out, p)
+	} else {
+		writeOutline(out, p)
 	}
-	pp.printf("\n")
-	pp.printOutliers(p.Steps)
-	if text := p.OnExit(); text != "" {
-		pp.printf("%s\n", text)
-	}
-	pp.printf("%s\n", p.Deviations())
+	out.printf("\n")
 	for _, c := range p.Choices {
-		pp.printf("with roll.batch: %-9s %s, about %s\n", c.Batch, humanize.Count(c.Batches, "batch", "batches"), seconds(c.Seconds))
+		out.printf("with roll.batch: %-9s %s, about %s\n", c.Batch, humanize.Count(c.Batches, "batch", "batches"), humanize.Span(status.Seconds(c.Seconds)))
 	}
-	if p.Timing != "" {
-		pp.printf("window: %s\n", p.Timing)
+	details = out.take()
+	if p.Summary != nil {
+		rows := p.Summary.Rows
+		if rows[0].ID == status.WarningsRow {
+			for _, item := range rows[0].Items {
+				out.hang(notice, "Warning: ", span{yellow, item.Text})
+			}
+			warnings, rows = out.take(), rows[1:]
+		}
+		out.paragraph(bold, p.Summary.Title)
+		writeSummaryRows(out, rows)
 	}
-	if p.Hold != nil {
-		pp.printf("an approval only schedules this plan: %s\n", p.Hold.Why)
-	}
-	pp.printf("expected: %s\ndigest: %s\n", planTime(p), p.Digest)
-	return pp.flush()
+	out.styled(faint, "digest: %s\n", p.Digest)
+	return details, warnings, out.take()
 }
 
-type planPrinter struct {
-	*screen
-	diffs     diffgroup.Index
-	everyStep bool
-	printed   []int           // the steps that were printed in full
-	reasons   map[string]bool // see newReasons
+func writeSummaryRows(out *screen, rows []status.SummaryRow) {
+	for _, row := range rows {
+		var spans []span
+		for _, item := range row.Items {
+			if item.Tone == "pass" {
+				spans = append(spans, span{green, "✓"})
+			}
+			spans = append(spans, span{map[string]style{"warning": yellow}[item.Tone], item.Text})
+		}
+		out.hang(bold, fmt.Sprintf("%-14s ", row.Label), spans...)
+	}
 }
 
-func (pp *planPrinter) printOutliers(steps []status.StepView) {
-	var nodes []string
-	for _, s := range steps {
-		for _, d := range s.Diffs {
-			if node := fmt.Sprint(d.Node); pp.diffs.Of(s.ID, d).Outlier() && !slices.Contains(nodes, node) {
-				nodes = append(nodes, node)
+// reasonColumn is where the reason for a changed line begins.
+const reasonColumn = 32
+
+func writeOutline(out *screen, p *status.Plan) {
+	done := 0
+	for _, g := range p.StepGroups() {
+		numbers := fmt.Sprint(done + 1)
+		if done += len(g.Steps); len(g.Steps) > 1 {
+			numbers += fmt.Sprint("-", done)
+		}
+		out.hang(faint, fmt.Sprintf("%5s. ", numbers), span{plain, humanize.Capitalize(g.Sentence)}, aside(g.Time))
+	}
+	out.paragraph(faint, "Add --all for every command, gate and undo step.")
+	for _, c := range web.Changes(*p) {
+		out.printf("\n")
+		out.hang(plain, "", span{bold, c.Title + ":"}, span{plain, c.Path})
+		if c.Note != "" {
+			out.paragraph(map[bool]style{true: yellow, false: faint}[c.Outlier], c.Note)
+		}
+		for _, line := range c.Lines {
+			color, label := map[string]style{"added": green, "removed": red}[line.Kind], "  "+line.Text
+			if len(label) >= reasonColumn || line.Reason == "" {
+				out.hang(color, label[:4], span{color, label[4:]})
+				label = ""
+			}
+			if line.Reason != "" {
+				out.hang(color, fmt.Sprintf("%-*s", reasonColumn, label), span{faint, line.Reason})
 			}
 		}
-	}
-	if len(nodes) > 0 {
-		pp.styled(notice, "OUTLIERS: review the diffs of %s %s, which differ from those of most nodes\n", humanize.Plural(len(nodes), "node", "nodes"), strings.Join(nodes, ", "))
-	}
-}
-
-// printFrom prints one step, or a run of steps that repeat an earlier one, and returns
-// the index of the next step.
-func (pp *planPrinter) printFrom(steps []status.StepView, first int) int {
-	at := slices.IndexFunc(pp.printed, func(i int) bool { return repeats(pp.diffs, steps[i], steps[first]) })
-	if at < 0 || pp.everyStep {
-		pp.printed = append(pp.printed, first)
-		pp.printStep(first+1, steps[first])
-		return first + 1
-	}
-	model, next := pp.printed[at], first
-	var batches []string
-	for ; next < len(steps) && repeats(pp.diffs, steps[model], steps[next]); next++ {
-		batches = append(batches, strings.ReplaceAll(humanize.Numbers(steps[next].Batch), ", ", "+"))
-	}
-	numbers := fmt.Sprint(first + 1)
-	if next-first > 1 {
-		numbers += fmt.Sprintf("-%d", next)
-	}
-	pp.printf("\n")
-	pp.styled(bold, "%s. same as step %d, in this order, for %s %s\n", numbers, model+1, humanize.Plural(len(batches)*len(steps[first].Batch), "node", "nodes"), strings.Join(batches, ", "))
-	if state := steps[first].State; state != "planned" {
-		pp.printf("   %s\n", state)
-	}
-	return next
-}
-
-func (pp *planPrinter) printStep(number int, s status.StepView) {
-	pp.printf("\n")
-	pp.styled(bold, "%d. %s%s\n", number, s.Sentence, expectedTime(s.Expected))
-	for _, text := range s.Warnings {
-		pp.styled(notice, "   WARNING: %s\n", text)
-	}
-	if s.State != "planned" {
-		pp.printf("   %s\n", s.State)
-	}
-	for _, a := range s.Actions {
-		if a.State == "failed" {
-			pp.styled(red, "   %s failed: %s\n", a.ID, a.Error)
+		for _, note := range c.Notes {
+			out.hang(yellow, "  Note: ", span{yellow, note})
 		}
-	}
-	if len(s.Impact) > 0 {
-		pp.styled(yellow, "   unavailable during the restart: %s\n", strings.Join(s.Impact, ", "))
-	}
-	if len(s.Before) > 0 {
-		pp.styled(faint, "   gates before: %s\n", strings.Join(s.Before, ", "))
-	}
-	if len(s.Done) > 0 {
-		pp.styled(faint, "   gates after: %s\n", strings.Join(s.Done, ", "))
-	}
-	if s.Section.SpansSteps() {
-		pp.styled(faint, "   section %s: once it has begun, a pause or a shutdown waits for its end\n", s.Section)
-	}
-	pp.printf("   undo: %s\n", s.Undo)
-	for _, a := range s.Step.Actions {
-		if len(a.Argv) > 0 {
-			pp.printf("   %s: %s\n", a.ID, shellquote.Join(a.Argv))
-		}
-		if a.Kind == plan.ReturnLeaders {
-			pp.printf("   %s: elect preferred leaders when the gates pass; warm-up: %s\n", a.ID, a.Delay)
-		}
-		if a.Deliver != "" {
-			pp.printf("   %s: also delivered as %s\n", a.ID, a.Deliver)
-		}
-	}
-	for _, d := range s.Diffs {
-		if d.Unified != "" || len(d.Notes) > 0 {
-			pp.printDiff(d, pp.diffs.Of(s.ID, d))
-		}
-	}
-}
-
-func (pp *planPrinter) printDiff(d plan.Diff, g *diffgroup.Group) {
-	if g.First.Node != d.Node && !pp.everyStep {
-		pp.printf("   node %d%s: same change as node %d\n", d.Node, onHost(d.Host), g.First.Node)
-		return
-	}
-	pp.printf("\n   node %d%s\n", d.Node, onHost(d.Host))
-	if g.Outlier() {
-		pp.styled(notice, "   OUTLIER: %d other nodes get the same change as node %d, but this node differs\n", len(g.Majority.Nodes), g.Majority.First.Node)
-		for _, line := range g.Differences() {
-			pp.styled(yellow, "     %s\n", line)
-		}
-	}
-	for line := range strings.Lines(newReasons(d.Unified, pp.reasons)) {
-		pp.styled(map[byte]style{'+': green, '-': red}[line[0]], "   %s", line)
-	}
-	for _, text := range d.Notes {
-		pp.styled(yellow, "   note: %s\n", text)
-	}
-}
-
-func onHost(host string) string {
-	if host == "" { // planned by an earlier release
-		return ""
-	}
-	return " on " + host
-}
-
-// newReasons is a diff without the reasons that a node before it had for the same key:
-// the files of thirty brokers change alike, and what differs must not drown in them.
-func newReasons(unified string, given map[string]bool) string {
-	var b strings.Builder
-	key := ""
-	for line := range strings.Lines(unified) {
-		if reason, ok := strings.CutPrefix(strings.TrimSpace(line), "^ "); ok {
-			if given[key+reason] {
-				continue
-			}
-			given[key+reason] = true
-		} else {
-			key, _, _ = strings.Cut(line, "=")
-		}
-		b.WriteString(line)
-	}
-	return b.String()
-}
-
-func expectedTime(s *float64) string {
-	if s == nil {
-		return ""
-	}
-	return " (about " + seconds(*s) + ")"
-}
-
-// planTime adds what has a figure; waiting, such as a soak, comes on top.
-func planTime(p *status.Plan) string {
-	total, open := 0.0, false
-	for _, s := range p.Steps {
-		if s.Expected == nil {
-			open = true
-			continue
-		}
-		total += s.Share()
-	}
-	switch {
-	case !open:
-		return "about " + seconds(total)
-	case p.Revert:
-		return "about " + seconds(total) + ", plus the time for dual write to catch up"
-	default:
-		return "about " + seconds(total) + ", plus the soak"
 	}
 }

@@ -56,12 +56,22 @@ func writeStatusSummary(out *screen, s status.Status, now time.Time) {
 	if label == status.LabelCritical || label == status.StateActionRequired && label != s.State() {
 		out.printf(" (migration state: %s)", s.State())
 	}
-	out.printf("\n  %s\n", t.Headline)
-	for _, line := range summary.Lines(s) {
-		out.styled(faint, "  %-9s ", line.Label+":")
-		out.printf("%s\n", line.Text)
-	}
+	out.printf("\n")
+	out.hang(plain, "  ", span{plain, t.Headline})
+	writeSummaryLines(out, summary.Lines(s))
 	var manual strings.Builder
 	writeErrands(&manual, s)
 	out.printf("%s", manual.String())
+}
+
+func writeSummaryLines(out *screen, lines []summary.Line) {
+	for _, line := range lines {
+		label := fmt.Sprintf("  %-9s ", line.Label+":")
+		if line.Label != summary.CommandLabel {
+			out.hang(faint, label, span{plain, line.Text})
+			continue
+		}
+		out.styled(faint, "%s", label)
+		out.printf("%s\n", line.Text) // a wrapped command could not be pasted
+	}
 }

@@ -18,6 +18,7 @@ func (e *existing) rehearse(ctx context.Context, cmd *cobra.Command, out string,
 	if err != nil {
 		return err
 	}
+	o.View = rehearsalView(o.Stderr, verbose)
 	report, err := o.Rehearse(ctx)
 	if report.Result == "" {
 		return err // it never began

@@ -9,7 +9,6 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 	"migrator/internal/engine/status/summary"
-	"migrator/internal/phases/catalog"
 	"migrator/internal/server/client"
 )
 
@@ -40,6 +39,7 @@ until you approve a revert or run "migrator resume". To preview a revert without
 	}
 	serverFlag(cmd)
 	jsonFlag(cmd, &f.json)
+	allFlag(cmd)
 	cmd.Flags().StringVar(&f.order.To, "to", "", "load, initial or software")
 	cmd.Flags().StringVar(&f.order.Digest, "digest", "", "digest of the plan that you reviewed")
 	cmd.Flags().StringVar(&f.order.Confirm, "confirm", "", "the migration's name, to confirm the revert")
@@ -56,7 +56,7 @@ func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) e
 	if err != nil {
 		return err
 	}
-	if f.order.Digest != "" || f.json { // otherwise it follows the plan, where it is not scrolled away
+	if f.order.Digest != "" || f.json { // otherwise, it is in the plan's summary
 		warnAboutRevert(cmd, before.Revert)
 	}
 	if f.order, err = approveRevert(cmd, c, name, f); err != nil {
@@ -77,23 +77,18 @@ func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) e
 }
 
 // chooseBack shows the way back; a person at a terminal may type the name.
-func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refusal, now status.Revert) (client.Command, error) {
+func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refusal) (client.Command, error) {
 	err := showForApproval(cmd, name, r, f.json)
-	if r.Paused {
+	if r.Paused && !f.interactive(cmd) { // at a terminal, the summary says so
 		fmt.Fprintln(cmd.ErrOrStderr(), pausedForRevert(name))
 	}
 	if err != nil {
 		return f.order, err
 	}
-	warnAboutRevert(cmd, now)
 	if !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()) {
 		return f.order, &answered{code: exitWaiting, text: fmt.Sprintf("not started: approve the revert with --to %s --digest %s --confirm %s", f.order.To, r.Plan.Digest, name)}
 	}
-	what := "This restarts brokers and deletes znodes."
-	if row, _ := catalog.Named(r.Plan.Name); row.Journey {
-		what = "This restarts nodes."
-	}
-	if err := askFor(cmd, name, what+" Type the migration's name to start it: "); err != nil {
+	if err := askFor(cmd, name, "This is a revert. Type the migration's name to start it: "); err != nil {
 		return f.order, err
 	}
 	f.order.Digest, f.order.Confirm = r.Plan.Digest, name

@@ -34,14 +34,10 @@ func approveRevert(cmd *cobra.Command, c *client.Client, name string, f advanceF
 		if !refused || refusal.Plan == nil {
 			return f.order, err
 		}
-		now, err := c.Status(cmd.Context(), name)
-		if err != nil {
-			return f.order, err
-		}
 		if f.order.Digest != "" {
 			fmt.Fprintln(cmd.ErrOrStderr(), "The revert has not started, because its plan has changed. Review it again.")
 		}
-		if f.order, err = chooseBack(cmd, name, f, refusal, now.Revert); err != nil {
+		if f.order, err = chooseBack(cmd, name, f, refusal); err != nil {
 			return f.order, err
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"os"
 	"strings"
 
+	"golang.org/x/term"
+
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 )
@@ -20,6 +22,8 @@ const (
 	red    style = "31"
 	green  style = "32"
 	yellow style = "33"
+	blue   style = "34"
+	violet style = "35"
 	alarm  style = "1;31"
 	notice style = "1;33"
 )
@@ -29,11 +33,21 @@ const (
 type screen struct {
 	out   io.Writer
 	color bool
+	width int // of a terminal; 0 leaves lines unwrapped
 	text  strings.Builder
 }
 
 func newScreen(out io.Writer) *screen {
-	return &screen{out: out, color: canRedraw(out) && os.Getenv("NO_COLOR") == ""}
+	width, _ := terminalSize(out)
+	return &screen{out: out, color: canRedraw(out) && os.Getenv("NO_COLOR") == "", width: width}
+}
+
+// terminalSize is zero for anything but a terminal that knows its size.
+func terminalSize(out io.Writer) (width, height int) {
+	if f, ok := out.(*os.File); ok {
+		width, height, _ = term.GetSize(int(f.Fd()))
+	}
+	return width, height
 }
 
 func canRedraw(out io.Writer) bool { return isTerminal(out) && os.Getenv("TERM") != "dumb" }
@@ -42,7 +56,7 @@ func (s *screen) printf(format string, args ...any) { s.styled(plain, format, ar
 
 func (s *screen) styled(as style, format string, args ...any) {
 	text := sanitize.Lines(fmt.Sprintf(format, args...))
-	if s.color && as != plain {
+	if s.color && as != plain && text != "" {
 		body := strings.TrimRight(text, "\n")
 		text = "\x1b[" + string(as) + "m" + body + "\x1b[0m" + text[len(body):]
 	}
@@ -50,9 +64,14 @@ func (s *screen) styled(as style, format string, args ...any) {
 }
 
 func (s *screen) flush() error {
-	_, err := io.WriteString(s.out, s.text.String())
-	s.text.Reset()
+	_, err := io.WriteString(s.out, s.take())
 	return err
+}
+
+// take returns what was collected, instead of writing it.
+func (s *screen) take() string {
+	defer s.text.Reset()
+	return s.text.String()
 }
 
 func stateStyle(label string) style {

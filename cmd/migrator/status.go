@@ -11,7 +11,7 @@ import (
 )
 
 func newStatusCommand() *cobra.Command {
-	var asJSON, whole, coded bool
+	var asJSON, whole, coded, live bool
 	cmd := &cobra.Command{
 		Use:   "status [NAME]",
 		Short: "show the state of a migration and your next action",
@@ -19,11 +19,17 @@ func newStatusCommand() *cobra.Command {
 gates, nodes and measurements. Several migrations are listed in a table,
 followed by the summaries of the three that need you most.
 
+--watch follows one migration until it is finished. A terminal gets a view that updates in
+place, and a pipe gets one line for each change.
+
 With --exit-code it exits 3 when the severity is critical or the migration is blocked,
 4 when it needs an approval or another action from you, and 0 otherwise.`,
 		Example: "  migrator status\n  migrator status payments --all\n  migrator status payments --json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if live {
+				return forMigration(watchUntilFinished)(cmd, args)
+			}
 			all, err := statuses(cmd, args)
 			if err != nil {
 				return err
@@ -38,6 +44,10 @@ With --exit-code it exits 3 when the severity is critical or the migration is bl
 	jsonFlag(cmd, &asJSON)
 	cmd.Flags().BoolVar(&whole, "all", false, "also show gates, nodes and measurements")
 	cmd.Flags().BoolVar(&coded, "exit-code", false, "exit 3 when critical or blocked, 4 when it needs your approval or action")
+	cmd.Flags().BoolVar(&live, "watch", false, "follow the migration until it is finished, or until Ctrl-C")
+	for _, other := range []string{"json", "all", "exit-code"} {
+		cmd.MarkFlagsMutuallyExclusive("watch", other)
+	}
 	return cmd
 }
 

@@ -150,7 +150,7 @@ func unknownFlag(cmd *cobra.Command, notExist *pflag.NotExistError) error {
 	}
 	message := fmt.Sprintf("%s has no flag %s", commandPath(cmd), typed)
 	switch similar := suggestFlags(cmd, name); {
-	case name == "config" && flags.Lookup("server") != nil: // the suggestion would otherwise be --confirm
+	case name == "config" && flags.Lookup("server") != nil && flags.Lookup("config") == nil: // the suggestion would otherwise be --confirm
 		return usagef("%s: this command queries the service, which has its own migrations.yaml. Omit %s", message, typed)
 	case name == "server" && flags.Lookup("config") != nil:
 		return usagef("%s: this command reads migrations.yaml directly and does not use the service. Omit %s", message, typed)

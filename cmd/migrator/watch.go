@@ -3,10 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
-	"os/signal"
-	"syscall"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -17,29 +13,22 @@ import (
 func newWatchCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "watch [NAME]",
-		Short:   "follow a migration until it is finished, printing one line per change",
+		Short:   "follow a migration until it is finished; the same as status --watch",
 		Example: "  migrator migration watch payments",
 		Args:    cobra.MaximumNArgs(1),
-		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
-			if _, err := c.Status(cmd.Context(), name); err != nil {
-				return err // at once: only a service that was there is waited for
-			}
-			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGTERM, syscall.SIGINT)
-			defer stop()
-			var p progress
-			var broken error
-			err := c.Watch(ctx, name, func(s status.Status) bool {
-				if line, ok := p.line(s, time.Now()); ok {
-					_, broken = fmt.Fprintln(cmd.OutOrStdout(), line)
-				}
-				return broken != nil || s.RunStatus == status.Finished
-			}, connectionNotice(cmd))
-			if errors.Is(err, context.Canceled) {
-				return broken // Ctrl-C ends watching; that is no failure
-			}
-			return errors.Join(err, broken)
-		}),
+		RunE:    forMigration(watchUntilFinished),
 	}
 	serverFlag(cmd)
 	return cmd
+}
+
+func watchUntilFinished(cmd *cobra.Command, c *client.Client, name string) error {
+	if _, err := c.Status(cmd.Context(), name); err != nil {
+		return err // at once: only a service that was there is waited for
+	}
+	_, err := watch(cmd, c, name, cmd.OutOrStdout(), status.Finished)
+	if errors.Is(err, context.Canceled) {
+		return nil // Ctrl-C ends watching; that is no failure
+	}
+	return err
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"strings"
-	"time"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -108,7 +107,7 @@ func (d *detour) goingBack(f *follower, now status.Status) (busy bool, err error
 		}
 	}
 	d.ended = true
-	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "reverted to ZooKeeper mode; migrating again"))
+	f.announce(now, "reverted to ZooKeeper mode; migrating again")
 	return false, nil
 }
 

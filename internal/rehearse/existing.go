@@ -39,6 +39,7 @@ type Existing struct {
 	Verbose  bool          // the service's log also on stderr, every headline in the timeline
 
 	Stderr io.Writer // progress
+	View   OpenView  // nil unless Stderr is a terminal
 	// Open opens the service; nil: service.Open.
 	Open func(service.Options) (*service.Service, error)
 
@@ -93,7 +94,7 @@ func (o Existing) rehearse(ctx context.Context, log *slog.Logger) (Report, error
 		return Report{}, err
 	}
 	fmt.Fprintf(o.Stderr, "rehearsing %s up to %s%s; dashboard: %s\n", o.Name, o.To, andBack(o.Revert), h.server.URL())
-	f := follower{client: h.client, name: o.Name, out: o.Stderr, timeline: newTimeline(begun, o.Verbose), course: course, patience: o.Patience, began: begun, changes: changes}
+	f := follower{client: h.client, name: o.Name, out: o.Stderr, openView: o.View, timeline: newTimeline(begun, o.Verbose), course: course, patience: o.Patience, began: begun, changes: changes}
 	cause := f.follow(ctx, 0)
 	r := Report{Began: begun.UTC(), Status: f.last}
 	if changes != nil && cause == nil {

@@ -27,6 +27,8 @@ type follower struct {
 	name     string // of the migration
 	out      io.Writer
 	timeline *timeline
+	openView OpenView // nil for plain lines
+	view     View
 	course   course
 	// patience is how long the migration may stand without a plan running, 0 for
 	// ever: a gate that holds it then has held it.
@@ -44,6 +46,16 @@ type follower struct {
 	restarted   []int32 // nodes, once for each restart that was approved as a remedy
 	restartedAt uint64  // the journal position of the status that offered the last one
 }
+
+// View shows a rehearsal at a terminal, in place of its timeline. It prints what is written to it.
+type View interface {
+	io.Writer
+	Show(status.Status)
+	Close()
+}
+
+// OpenView starts a View of the rehearsal's service.
+type OpenView func(context.Context, *client.Client) View
 
 // course is where a rehearsal turns and ends, beside the straight way forward.
 type course interface {
@@ -67,6 +79,11 @@ func (f *follower) follow(ctx context.Context, limit time.Duration) error {
 		f.idle = time.AfterFunc(f.patience, func() { cancel(errHeld) })
 		defer f.idle.Stop()
 	}
+	if f.openView != nil {
+		f.view = f.openView(limited, f.client)
+		defer f.view.Close()
+		f.out = f.view
+	}
 	var end error
 	err := f.client.Watch(limited, f.name, func(now status.Status) bool {
 		done, err := f.see(limited, now)
@@ -87,9 +104,7 @@ func (f *follower) follow(ctx context.Context, limit time.Duration) error {
 func (f *follower) see(ctx context.Context, now status.Status) (done bool, err error) {
 	f.wait(now)
 	f.last = now
-	for _, line := range f.timeline.next(now, time.Now()) {
-		fmt.Fprintln(f.out, line)
-	}
+	f.show(now)
 	if now.RunStatus != status.NeedsApproval {
 		f.approved = ""
 	}
@@ -115,6 +130,23 @@ func (f *follower) see(ctx context.Context, now status.Status) (done bool, err e
 		return false, f.approve(ctx, now)
 	default:
 		return false, nil
+	}
+}
+
+func (f *follower) show(now status.Status) {
+	if f.view != nil {
+		f.view.Show(now)
+		return
+	}
+	for _, line := range f.timeline.next(now, time.Now()) {
+		fmt.Fprintln(f.out, line)
+	}
+}
+
+// announce reports what the rehearsal has done. A view shows that as part of the history.
+func (f *follower) announce(now status.Status, text string) {
+	if f.view == nil {
+		fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, text))
 	}
 }
 
@@ -153,7 +185,7 @@ func (f *follower) blocked(ctx context.Context, now status.Status) error {
 		return nil // the stream may still hold statuses from before
 	}
 	f.retried = true
-	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "retrying the step that blocked an earlier run: "+now.Blocked.What))
+	f.announce(now, "retrying the step that blocked an earlier run: "+now.Blocked.What)
 	if err := f.client.Retry(ctx, f.name, client.Command{Actor: actor}); err != nil {
 		return fmt.Errorf("retry: %w", err)
 	}
@@ -181,7 +213,7 @@ func (f *follower) approve(ctx context.Context, now status.Status) error {
 		return fmt.Errorf("approve the plan %s: %w", now.Plan.Goal(), err)
 	}
 	f.acted, f.approved, f.refused = true, now.Plan.Digest, ""
-	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, fmt.Sprintf("approved the plan %s: %d steps, digest %.12s", now.Plan.Goal(), len(now.Plan.Steps), now.Plan.Digest)))
+	f.announce(now, fmt.Sprintf("approved the plan %s: %d steps, digest %.12s", now.Plan.Goal(), len(now.Plan.Steps), now.Plan.Digest))
 	return nil
 }
 
@@ -203,7 +235,7 @@ func (f *follower) goBack(ctx context.Context, now status.Status, to cluster.Pha
 		return false, fmt.Errorf("revert to %s: %w", to, err)
 	}
 	f.refused = ""
-	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, fmt.Sprintf("reverting to %s, digest %.12s", inWords(to), order.Digest)))
+	f.announce(now, fmt.Sprintf("reverting to %s, digest %.12s", inWords(to), order.Digest))
 	return true, nil
 }
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"time"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/datadir/journal"
@@ -48,7 +47,7 @@ func newGoal(to cluster.Phase, revert bool, entries []journal.Entry) (*goal, err
 func (g *goal) see(ctx context.Context, f *follower, now status.Status) (busy, done bool, err error) {
 	switch {
 	case g.returning && g.back(now):
-		fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "reverted to ZooKeeper mode"))
+		f.announce(now, "reverted to ZooKeeper mode")
 		return true, true, nil
 	case g.returning && (g.asked || !resting(now)):
 		return true, false, nil

@@ -48,6 +48,7 @@ type Options struct {
 	Verbose    bool   // the service's log also on stderr, every headline in the timeline
 
 	Stdout, Stderr io.Writer
+	View           OpenView // nil unless Stdout is a terminal
 
 	software []lab.Jars // what a journey installs
 }
@@ -109,7 +110,7 @@ func (s *stage) migrate(ctx context.Context, o Options, begun time.Time) error {
 	if err != nil {
 		return err
 	}
-	f := follower{client: s.client, name: Name, out: o.Stdout, timeline: newTimeline(begun, o.Verbose), course: back, began: begun}
+	f := follower{client: s.client, name: Name, out: o.Stdout, openView: o.View, timeline: newTimeline(begun, o.Verbose), course: back, began: begun}
 	if s.double != nil {
 		f.patience = doublePatience
 	}

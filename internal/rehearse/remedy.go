@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/server/client"
@@ -41,7 +40,7 @@ func (f *follower) restartAsOffered(ctx context.Context, now status.Status) (boo
 		return false, fmt.Errorf("restart node %d: %w", id, err)
 	}
 	f.restarted, f.restartedAt = append(f.restarted, id), now.Seq
-	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, fmt.Sprintf("approved the restart of node %d: %s", id, now.Story.Headline)))
+	f.announce(now, fmt.Sprintf("approved the restart of node %d: %s", id, now.Story.Headline))
 	return true, nil
 }
 
@@ -57,7 +56,7 @@ func (f *follower) approveRepairs(ctx context.Context, now status.Status) error 
 	if errors.As(err, &refusal) && refusal.Plan != nil && len(refusal.Plan.BeyondGuide) > 0 {
 		order.Digest = refusal.Plan.Digest
 		if err = f.client.Repair(ctx, f.name, order); err == nil {
-			fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "approved "+strings.Join(refusal.Plan.BeyondGuide, " and ")))
+			f.announce(now, "approved "+strings.Join(refusal.Plan.BeyondGuide, " and "))
 		}
 	}
 	if errors.As(err, &refusal) {

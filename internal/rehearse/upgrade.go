@@ -179,6 +179,6 @@ func (d *detour) downgrade(f *follower, now status.Status) (busy bool) {
 		return true
 	}
 	d.ended = true
-	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "reverted to the previous Kafka version; upgrading again"))
+	f.announce(now, "reverted to the previous Kafka version; upgrading again")
 	return false
 }

@@ -117,6 +117,8 @@ func owners() []owner {
 		{"github.com/google/go-cmp", []string{"test/docgen"}, "it compares in tests, and the program needs no manual"},
 		{"golang.org/x/sync", []string{"internal"}, "goroutines in groups, no client"},
 		{"golang.org/x/term", []string{"cmd/migrator"}, "only commands talk to a terminal"},
+		{"charm.land/bubbletea", []string{"cmd/migrator/live.go"}, "only the live view redraws a terminal"},
+		{"github.com/charmbracelet/x/ansi", []string{"cmd/migrator"}, "only commands talk to a terminal"},
 		{"golang.org/x/sys", []string{"internal/remote/attributes.go"}, "a replaced file keeps its extended attributes"},
 	}
 }

@@ -50,7 +50,7 @@ func TestCopiedCommand_FollowsItsFormAndNeverConfirms(t *testing.T) {
 	open := func(path string) (digest string) {
 		do(t, tab, chromedp.Navigate(s.url(path)))
 		waitUntil(t, tab, path+" has a form", `!!document.getElementById("approve")`)
-		return evalJS[string](t, tab, `document.querySelector("[name=digest]")?.value ?? ""`)
+		return evalJS[string](t, tab, `document.querySelector("[name=digest]")?.value.slice(0, 16) ?? ""`)
 	}
 	for range 4 { // the plans before finalize
 		advance := "migrator advance payments --digest " + open("/plan")
@@ -64,7 +64,7 @@ func TestCopiedCommand_FollowsItsFormAndNeverConfirms(t *testing.T) {
 	finalize := "migrator advance payments --digest " + open("/leave")
 	do(t, tab, chromedp.SendKeys("[name=confirm]", name))
 	expectCommand(t, tab, finalize)
-	do(t, tab, chromedp.SendKeys("[name=at]", "01"))
+	do(t, tab, chromedp.Click("#start-later summary"), chromedp.SendKeys("[name=at]", "01"))
 	expectCommand(t, tab, finalize+" --at INCOMPLETE")
 	setField(t, tab, "at", "2099-01-09T22:00")
 	expectCommand(t, tab, finalize+" --at 2099-01-09T22:00Z")

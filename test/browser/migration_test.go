@@ -19,11 +19,10 @@ func approvePlansUntil(t *testing.T, tab context.Context, s *testService, done f
 	timeout := time.After(6 * time.Minute)
 	for !done() {
 		do(t, tab, chromedp.Navigate(s.url("/plan?name="+name)))
-		if evalJS[bool](t, tab, `document.querySelector("a.button[href^='/leave']") !== null`) {
-			do(t, tab, chromedp.Click(`a.button[href^='/leave']`), chromedp.WaitVisible(`input[name=confirm]`),
-				chromedp.SendKeys(`input[name=confirm]`, name))
-			submit(t, tab, `form.approve button:not(.copy)`)
-		} else if evalJS[bool](t, tab, `document.querySelector("form.approve button") !== null`) {
+		if evalJS[bool](t, tab, `document.querySelector("input[name=confirm]") !== null`) {
+			do(t, tab, chromedp.SendKeys(`input[name=confirm]`, name))
+		}
+		if evalJS[bool](t, tab, `document.querySelector("form.approve button") !== null`) {
 			submit(t, tab, `form.approve button:not(.copy)`)
 		}
 		select {

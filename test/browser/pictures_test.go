@@ -48,7 +48,7 @@ func TestPictures(t *testing.T) {
 	open("/?name=demo-payments", 1100)
 	const hybrid = `!!document.querySelector(".ribbon [aria-current]")?.innerText.includes("hybrid")`
 	waitUntil(t, tab, "the second rolling restart has started", hybrid)
-	waitUntil(t, tab, "some brokers have restarted", rolling+` && document.querySelectorAll(".tile.todo").length < 53`)
+	waitUntil(t, tab, "some brokers have restarted", rolling+` && document.querySelectorAll("a.tile.mode-kraft").length > 7`)
 	screenshot(t, tab, filepath.Join(dir, "working.png"))
 	open("/review?wave=3", 1100)
 	screenshot(t, tab, filepath.Join(dir, "wave.png"))
@@ -76,13 +76,14 @@ func TestGallery(t *testing.T) {
 				submit(t, tab, `form.approve button`)
 			}
 			waitUntil(t, tab, "the rolling restart is in progress", rolling+` && document.querySelector("#ribbon [aria-current] progress").value > 0`)
+			savePages(t, tab, url, filepath.Join(dir, fmt.Sprint(brokers, "-rolling")), "/")
 			for _, fault := range []string{"lag-broker", "crash-broker", "lose-quorum"} {
 				if err := d.Inject(demo.Name, fault); err != nil {
 					t.Fatal(err)
 				}
 			}
 			waitUntil(t, tab, "the cluster is critical", `document.querySelector(".banner.critical") !== null`)
-			savePages(t, tab, url, filepath.Join(dir, fmt.Sprint(brokers)), "/ /nodes /node?id=1 /plan /checks /preflight /proof /quorum /journal /leave /drill /report /all /review /readiness /absent")
+			savePages(t, tab, url, filepath.Join(dir, fmt.Sprint(brokers)), "/ /nodes /node?id=1 /plan /checks /timeline /journal /drill /report /all /review /readiness /absent")
 		})
 	}
 }

@@ -68,6 +68,7 @@ func (v *visitor) crawl(base string) map[string]bool {
 			check(v.t, err)
 			to.Fragment = ""
 			switch at := to.String(); {
+			case to.Host != page.url.Host && strings.Contains(page.url.Path, "/manual/"): // it cites other sites
 			case !strings.HasPrefix(at, base+"/"):
 				v.t.Errorf("%s: %s leaves the prefix", page.url, link[0])
 			case link[1] != "action" && !queued[at]:
@@ -124,13 +125,13 @@ func TestNginx_ServesEveryLinkFormAndEvent(t *testing.T) {
 			awaitEvent(t, events, `"run_status":"needs-approval"`)
 
 			paths := v.crawl(n.url)
-			for _, want := range []string{"/", "/checks", "/nodes", "/node", "/plan", "/journal", "/proof", "/back", "/report",
+			for _, want := range []string{"/", "/checks", "/nodes", "/node", "/plan", "/journal", "/timeline", "/back", "/report",
 				"/static/style.css", "/static/live.js", "/quorum", apiPath + "/evidence", apiPath + "/journal"} {
 				if !paths[want] {
 					t.Errorf("the crawl did not reach %s", want)
 				}
 			}
-			for _, unlinked := range []string{"/leave", "/drill", "/preflight", "/fragment", "/metrics", "/healthz", "/api/v1/openapi.json"} {
+			for _, unlinked := range []string{"/leave", "/proof", "/drill", "/preflight", "/fragment", "/metrics", "/healthz", "/api/v1/openapi.json"} {
 				if r := v.get(n.url + unlinked); r.status != http.StatusOK {
 					t.Errorf("%s: HTTP %d", unlinked, r.status)
 				}

@@ -38,7 +38,7 @@ func TestBadDays(t *testing.T) {
 			t.Errorf("preflight exit %d:\n%s%s", exit, out, errs)
 		}
 		exit, out, errs := runMigrator(t.Context(), t, "plan", "payments", "--config", path, "--phase", "load")
-		if exit != 0 || !strings.Contains(out, "+zookeeper.metadata.migration.enable=true") {
+		if exit != 0 || !strings.Contains(out, "+ zookeeper.metadata.migration.enable=true") {
 			t.Errorf("plan exit %d, want the flag among the added lines:\n%s%s", exit, out, errs)
 		}
 	})

@@ -105,6 +105,7 @@ func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
 	show("preflight", "payments", "--config", op.config, "--all", "--junit", junit)
 	show("preflight", "payments", "--config", op.config, "--json")
 	show("plan", "payments", "--config", op.config)
+	show("plan", "payments", "--config", op.config, "--all")
 	show("plan", "payments", "--config", op.config, "--json")
 	show("plan", "payments", "--config", op.config, "--runbook")
 	show("init", "--zookeeper", c.ZooKeeperConnect(), "--login", file("login.yaml", "zookeeper: {digest: {user: me, password: {env: ZK_DIGEST}}}\n"), "--out", "-")
@@ -193,7 +194,7 @@ func (op *operator) look(into io.Writer) {
 		fmt.Fprintf(into, "$ %v exits %d\n%s%s\n", args, exit, out, errs)
 	}
 	const one = "/api/v1/migrations/payments"
-	for _, path := range []string{"/api/v1/migrations", one, one + "/journal", one + "/facts", one + "/evidence", "/metrics", "/", "/fragment", "/api/v1/fleet/plans", "/api/v1/fleet/readiness"} {
+	for _, path := range []string{"/api/v1/migrations", one, one + "/journal", one + "/facts", one + "/evidence", "/metrics", "/", "/fragment", "/plan", "/checks", "/timeline", one + "/applications", "/api/v1/fleet/plans", "/api/v1/fleet/readiness"} {
 		fmt.Fprintf(into, "GET %s\n%s\n", path, op.get(path))
 	}
 	for _, path := range []string{one + "/absent", "/api/v1/migrations/orders", "/api/v1/events"} {

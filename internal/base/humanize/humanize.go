@@ -56,6 +56,21 @@ func Age(d time.Duration) string {
 	}
 }
 
+// Span rounds an estimate or a configured time to at most two units: "45 s", "3 min", "1 h 35 min", "72 h".
+func Span(d time.Duration) string {
+	minutes := d.Round(time.Minute) / time.Minute
+	switch {
+	case d < 2*time.Minute:
+		return fmt.Sprintf("%d s", max(d.Round(time.Second)/time.Second, 1))
+	case minutes < 60:
+		return fmt.Sprintf("%d min", minutes)
+	case minutes%60 == 0:
+		return fmt.Sprintf("%d h", minutes/60)
+	default:
+		return fmt.Sprintf("%d h %d min", minutes/60, minutes%60)
+	}
+}
+
 // Duration rounds a measurement to a useful precision: "12ms", "4.2s", "3m5s".
 func Duration(d time.Duration) string {
 	switch {

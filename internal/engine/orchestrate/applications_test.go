@@ -59,7 +59,14 @@ func TestApplications(t *testing.T) {
 			}
 			f.override(gates.Applications)
 			f.restart().awaitPoll()
-			f.expect("the dismissal", func(s status.Status) bool { return len(s.Problems)+len(s.Overrides) == 0 })
+			s := f.expect("the dismissal", func(s status.Status) bool {
+				return len(s.Problems)+len(s.Overrides) == 0 && hasSteadyGroup(s) && s.Applications.Unknown == ""
+			})
+			if working, _ := s.Applications.Describe(); working != "0 of 1 group" || !slices.Contains(s.Reminders, "group billing is still stopped, after an override") {
+				f.t.Errorf("%s working, reminders %q", working, s.Reminders)
+			}
+			f.c.StartApplication()
+			f.expect("the recovery", func(s status.Status) bool { return len(s.Applications.Unresolved()) == 0 })
 		},
 		"a critical group holds the roll but no revert": func(f *fixture) {
 			f.learnApplication("billing")
@@ -74,8 +81,12 @@ func TestApplications(t *testing.T) {
 		"one override releases the roll": func(f *fixture) {
 			f.learnApplication("billing")
 			f.hangAtFirstRestart()
+			f.expect("the warning", warnsOfApplication)
 			f.override(gates.CriticalApplications)
-			f.expect("the end of the roll", isOffered("dual-write"))
+			s := f.expect("the end of the roll", isOffered("dual-write"))
+			if len(s.Incidents) != 1 || !s.Incidents[0].Waived || s.Applications.List()[0].State != "overridden" {
+				f.t.Errorf("the override counts as a recovery: %+v, %+v", s.Incidents, s.Applications.List())
+			}
 		},
 		"a misspelled group holds the roll": func(f *fixture) {
 			f.learnApplication("biling")

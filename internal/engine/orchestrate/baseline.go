@@ -74,7 +74,7 @@ func (e *evaluator) seenVerdicts(key string) []record.Seen {
 	out := []record.Seen{}
 	for _, v := range e.Judgement.Verdicts {
 		if slices.Contains(v.Sets, key) {
-			out = append(out, record.Seen{Gate: v.Gate, Verdict: v.Result.String(), Evidence: v.Evidence, Source: v.Source, ObservedAt: v.ObservedAt, Since: v.Since})
+			out = append(out, record.Seen{Gate: v.Gate, Verdict: v.Result.String(), Evidence: v.Evidence, Source: v.Source, ObservedAt: v.ObservedAt, Since: v.Since, Overridden: v.Accepted})
 		}
 	}
 	return out

@@ -3,6 +3,7 @@ package orchestrate
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -110,6 +111,9 @@ func (m *Machine) Do(ctx context.Context, c Command) error {
 	}
 	select {
 	case err := <-r.reply:
+		if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Plan != nil {
+			m.Status().Summarize(refusal.Plan, m.board.now().input.Now)
+		}
 		return err
 	case <-m.failure.halted:
 		return m.refuseBroken()

@@ -2,6 +2,7 @@ package orchestrate_test
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -76,4 +77,29 @@ func blocked(t *testing.T, r *fixture, why string) {
 	if !ok || last.Blocked == nil || !strings.Contains(last.Blocked.What, why) {
 		t.Fatalf("not blocked by %s: %s %q", why, last.RunStatus, last.Detail)
 	}
+}
+
+func TestEdits_AnAlarmIsAboutTheDangerousOneAndAnAcceptedOneNeedsARestart(t *testing.T) {
+	checkpointAt(t, "hybrid").forkEach(t, map[string]func(*fixture){"both kinds": func(f *fixture) {
+		f.c.EditLine(1, "num.io.threads=16")
+		f.c.EditLine(3, "zookeeper.set.acl=false")
+		s := f.expect("the alarm", hasRunStatus(status.Blocked))
+		p := s.Problems[0]
+		if !slices.Equal(p.Nodes, []int32{3}) || !slices.Equal(p.Diff, []string{"+zookeeper.set.acl=false"}) || !strings.Contains(p.Cause, "harmless edit on broker 1") || !strings.Contains(p.Action, "--node 3") {
+			f.t.Errorf("%+v", p)
+		}
+		f.c.PutBack(3, fold(f.t, f.store).Nodes[3].File)
+		f.expect("the warning", func(s status.Status) bool { return strings.Contains(s.Story.ToDo, "migrator node accept") })
+		accept := orchestrate.Command{Verb: orchestrate.Node, Kind: "accept"}
+		refusal, _ := errors.AsType[*orchestrate.Refusal](f.m.Do(f.t.Context(), accept))
+		accept.Digest = refusal.Plan.Digest
+		f.do(accept)
+		pending := func(s status.Status) bool { return s.Nodes[0].RestartPending }
+		if s = f.expect("the offer", isOffered("hybrid")); !pending(s) || s.Nodes[1].RestartPending || !strings.Contains(s.Next, "restarts broker 1") {
+			f.t.Errorf("%+v: %s", s.Nodes, s.Next)
+		}
+		if f.approve("ann", time.Time{}); pending(f.expect("the next offer", isOffered("dual-write"))) {
+			f.t.Error("the restart is still pending")
+		}
+	}})
 }

@@ -78,10 +78,11 @@ func (l incidentLog) raise(e *episode, p status.Problem, now time.Time) {
 	}
 	if opens || cmp.Or(cmp.Compare(p.Extent, e.extent), cmp.Compare(len(p.Nodes), len(e.Nodes))) >= 0 { // the last entry describes it at its worst
 		e.extent = p.Extent
-		e.Headline, e.Cause, e.Nodes = sanitize.Line(p.Headline), sanitize.Cause(p.Cause), slices.Clone(p.Nodes)
+		e.Headline, e.Nodes = sanitize.Line(p.Headline), slices.Clone(p.Nodes)
 	}
 	if e.lastSeen, e.Unobserved = now, false; opens {
 		e.ID, e.Critical, e.Since = string(p.ID), p.Severity == status.SeverityCritical, p.Since
+		e.Cause = sanitize.Cause(p.Cause) // a later poll sees only what remains of it
 		l.rec.append(record.KindRaised, service, record.Body{Condition: new(e.Condition)})
 	}
 }

@@ -38,7 +38,8 @@ func TestIncidents_AnOutageIsRecordedOnceWithItsDuration(t *testing.T) {
 				r.reachStage(stageNamed("finalize offered"))
 				momentFaults()[fault](c, 3)
 				time.Sleep(37 * time.Second)
-				if open := packOf(t, c, s).Incidents; len(open) != 1 || open[0].Ended != nil {
+				open := packOf(t, c, s).Incidents
+				if len(open) != 1 || open[0].Ended != nil {
 					t.Fatalf("during the outage: %+v", open)
 				}
 				c.Heal()
@@ -50,6 +51,9 @@ func TestIncidents_AnOutageIsRecordedOnceWithItsDuration(t *testing.T) {
 				}
 				if lasted := got[0].Conditions[i].Until.Sub(got[0].Conditions[i].Since); lasted < 32*time.Second || lasted > 50*time.Second {
 					t.Errorf("an outage of 37 s is recorded as %s", lasted)
+				}
+				if first, last := open[0].Conditions[0].Cause, got[0].Conditions[0].Cause; first != last {
+					t.Errorf("the cause %q was replaced by %q", first, last)
 				}
 			})
 		})
@@ -170,7 +174,8 @@ func TestIncidents_RecordOnlyWhatWasObserved(t *testing.T) {
 			time.Sleep(time.Minute)
 			f.restart().awaitPoll()
 			headlinesOf(f)
-			if page := rendered(f.t, "leave-page", web.NewFinalizePage(f.m.Status(), nil, time.Now())); !strings.Contains(page, "ago: The properties file of broker 3") {
+			f.reach(isOffered("finalize"))
+			if page := rendered(f.t, "plan-page", web.NewPlanPage(f.m.Status(), "/leave", nil, time.Now())); !strings.Contains(page, "ago: The properties file of broker 3") {
 				f.t.Error("the Finalize page omits the incident")
 			}
 		},

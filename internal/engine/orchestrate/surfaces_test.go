@@ -20,6 +20,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/engine/status/summary"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/preflight"
@@ -220,10 +221,11 @@ func disagreements(t *testing.T, s status.Status) (out []string) {
 	label, _ := s.Label()
 	overviewHTML := rendered(t, "page", web.NewView(&s, web.Recent{}, nil, now))
 	overview, terminal := html.UnescapeString(markup.ReplaceAllString(overviewHTML, "")), s.Story.Headline+fmt.Sprint(summary.Lines(s))
-	shows("the overview", overview, label, s.Story.Headline, "Revert"+s.Revert.Label(), s.Revert.Note)
+	shows("the overview", overview, label, s.Story.Headline, "Revert: "+s.Revert.Label(), s.Revert.Note)
 	shows("the list of clusters", fmt.Sprint(web.NewClusterListPage([]status.Status{s}, web.ClusterFilter{}, now).Waves[0].Rows), label, s.Story.Headline)
 	shows("the terminal", terminal, "Revert "+s.Revert.Label(), s.Revert.Note)
-	shows("the overview", overview, s.Armed)
+	armed := strings.TrimPrefix(s.Armed, status.NothingArmed)
+	shows("the overview", overview, armed)
 	shows("the terminal", terminal, s.Armed)
 	if words := strings.Fields(closedBanner(overviewHTML)); len(words) > 60 {
 		out = append(out, fmt.Sprintf("the banner has %d words", len(words)))
@@ -236,13 +238,10 @@ func disagreements(t *testing.T, s status.Status) (out []string) {
 	for _, r := range s.Remedies {
 		actions = append(actions, r.Action)
 	}
-	said := append([]string{label, s.Armed, p.Headline, p.Cause}, actions...)
-	shows("the gates page", page("checks-page", web.NewChecksPage(s, nil, now)), said...)
-	shows("the finalize page", page("leave-page", web.NewFinalizePage(s, nil, now)), said...)
-	shows("the revert page", page("back-page", web.NewRevertPage(s, cluster.Initial, nil, "", nil, now)), said...)
-	if s.Plan != nil {
-		shows("the plan page", page("plan-page", web.NewPlanPage(s, nil, now)), said...)
-	}
+	said := append([]string{label, armed, p.Headline, p.Cause}, actions...)
+	shows("the gates page", page("checks-page", web.NewChecksPage(s, "/checks", facts.Fact[facts.Preflight]{}, nil, now)), said...)
+	shows("the revert page", page("plan-page", web.NewRevertPage(s, cluster.Initial, nil, "", nil, now)), said...)
+	shows("the plan page", page("plan-page", web.NewPlanPage(s, "/plan", nil, now)), said...)
 	if p.Recovering {
 		return out
 	}

@@ -34,7 +34,7 @@ func applicationsOf(in *Input) *Applications {
 
 // Describe returns the current state in a few words, and the details.
 func (a Applications) Describe() (value, note string) {
-	open := a.Open()
+	open := a.Unresolved()
 	working := func(kind traffic.Kind, all int) string {
 		return fmt.Sprintf("%s of %s %s%s", humanize.Thousands(all-traffic.Count(open, kind)), humanize.Thousands(all), kind, humanize.Plural(all, "", "s"))
 	}
@@ -51,6 +51,55 @@ func (a Applications) Describe() (value, note string) {
 		value = "None active"
 	}
 	return value, strings.Trim(note+"; "+a.Unwatched(), "; ")
+}
+
+// WatchedApplication is a consumer group or a topic with its state.
+type WatchedApplication struct {
+	traffic.Application
+	State    string `json:"state"` // working | stopped | rewound | overridden | unknown
+	Incident string `json:"incident,omitempty"`
+}
+
+// List returns the watched applications, those with an incident first.
+func (a *Applications) List() []WatchedApplication {
+	out := []WatchedApplication{}
+	if a == nil {
+		return out
+	}
+	listed := map[traffic.Application]bool{}
+	for _, i := range a.Unresolved() {
+		state := "stopped"
+		if i.Overridden() {
+			state = "overridden"
+		} else if i.Rewound {
+			state = "rewound"
+		}
+		out, listed[i.Application] = append(out, WatchedApplication{i.Application, state, i.String()}), true
+	}
+	state := "working"
+	if a.Unknown != "" {
+		state = "unknown"
+	}
+	for _, id := range a.Watched {
+		if !listed[id] {
+			out = append(out, WatchedApplication{Application: id, State: state})
+		}
+	}
+	return out
+}
+
+// overriddenStops keeps an application visible from its override until it continues.
+func overriddenStops(in *Input) []string {
+	var stops []string
+	for _, i := range in.Traffic.Incidents {
+		if i.Overridden() {
+			stops = append(stops, i.Application.String())
+		}
+	}
+	if len(stops) == 0 || in.State.Finished {
+		return nil
+	}
+	return []string{humanize.List(stops, namedAtOnce) + humanize.Plural(len(stops), " is", " are") + " still stopped, after an override"}
 }
 
 func findStoppedApplications(in *Input) (subjects []subject, known bool) {

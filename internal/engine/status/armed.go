@@ -14,6 +14,9 @@ import (
 	"migrator/internal/phases/schedule"
 )
 
+// NothingArmed is the value of Status.Armed while migrator does nothing without a command.
+const NothingArmed = "No plan is approved."
+
 // armed says what migrator will do without a further command. It comes from the journal and not
 // from the current decision, so no problem can hide it.
 func armed(in *Input, s Status) string {
@@ -104,7 +107,7 @@ func withoutApproval(in *Input) string {
 	}
 	switch {
 	case !ok || !phases.StartsUnattended(in.Config, in.State, plan.Plan{Of: next.Name, Phase: next.To}):
-		return "No plan is approved."
+		return NothingArmed
 	case in.State.Paused:
 		return "The plan " + next.Name + " needs no approval, and starts after a resume."
 	default:

@@ -142,7 +142,7 @@ func Build(in Input) Status {
 	if in.State.Phase == cluster.Load && phases.MayDrill(in.State, in.Snapshot) {
 		s.LoadDrill = planner.DescribeLoadDrill(in.Config, in.Snapshot)
 	}
-	s.Reminders, s.Unapplied = slices.Concat(in.Unapplied, absentBrokers(&in), leftovers(&in), afterAReboot(in)), in.Unapplied
+	s.Reminders, s.Unapplied = slices.Concat(in.Unapplied, overriddenStops(&in), pendingRestarts(&in, s.Nodes), absentBrokers(&in), leftovers(&in), afterAReboot(in)), in.Unapplied
 	s.Detail = detailOf(in, s)
 	s.Headline, s.Next = s.Story.Headline, strings.Join(append([]string{Instruction(s.Story.ToDo, s.Story.Act)}, s.Reminders...), "; ")
 	for i, g := range s.Gates {
@@ -150,6 +150,10 @@ func Build(in Input) Status {
 		endangersRevert := s.Revert.Discouraged() && v.Result == gates.Fail && slices.Contains(v.Sets, phases.RevertSet)
 		s.Gates[i].Pending = g.Verdict != "pass" && s.Story.ToDo == nothing && !endangersRevert &&
 			!slices.ContainsFunc(s.Problems, func(p Problem) bool { return slices.Contains(p.Gates, g.Name) })
+	}
+	s.Metadata, s.ProduceWait = metadataOf(&in, detected), produceWaitOf(&in)
+	if s.Plan != nil {
+		s.Summarize(s.Plan, in.Now)
 	}
 	return s
 }

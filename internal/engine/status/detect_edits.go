@@ -8,6 +8,7 @@ import (
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
@@ -45,10 +46,15 @@ const maxDiffLines = 6
 
 // aboutEdits names the nodes, files and lines in place of the hashes that a gate compares.
 func (p Problem) aboutEdits(in *Input) Problem {
-	var ids []int32
+	var ids, harmless []int32
 	var paths []string
+	dangerous := slices.ContainsFunc(in.Config.Nodes, func(n config.Node) bool { return dangerouslyEdited(in, n.ID) })
 	for _, n := range in.Config.Nodes {
-		if _, changed := in.changedFile(n.ID); changed {
+		switch _, changed := in.changedFile(n.ID); {
+		case !changed:
+		case dangerous && !dangerouslyEdited(in, n.ID): // the alarm and its remedy are about the others
+			harmless = append(harmless, n.ID)
+		default:
 			ids, paths = append(ids, n.ID), append(paths, n.Host+":"+n.Properties)
 		}
 	}
@@ -82,6 +88,9 @@ func (p Problem) aboutEdits(in *Input) Problem {
 	if keys := in.Edits[ids[0]].Endangering; len(keys) > 0 && !in.State.Finished {
 		p.Cause += "; " + humanize.List(keys, namedAtOnce) + " must not change during the migration"
 	}
+	if len(harmless) > 0 {
+		p.Cause = humanize.Sentences(p.Cause, "A harmless edit on "+nodeList(*in, harmless)+" can be accepted afterward.")
+	}
 	return p.restoringFiles(in)
 }
 
@@ -96,6 +105,20 @@ func (p Problem) restoringFiles(in *Input) Problem {
 	file := act("file", "Download the recorded file", cmdline.For(in.Name, "migrator node file --node %v", p.Nodes[0]))
 	file.Node = fmt.Sprint(p.Nodes[0])
 	return p.running(action, file)
+}
+
+// pendingRestarts names the nodes on which an accepted edit may not be effective yet.
+func pendingRestarts(in *Input, nodes []Node) []string {
+	var ids []int32
+	for _, n := range nodes {
+		if n.RestartPending {
+			ids = append(ids, n.ID)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	return []string{"the accepted edit takes effect when migrator restarts " + nodeList(*in, ids) + ", in a plan or with " + cmdline.For(in.Name, "migrator node restart --node %v", ids[0]).Code()}
 }
 
 // dangerouslyEdited reports whether a node must not start with its current file.

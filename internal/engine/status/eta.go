@@ -11,28 +11,18 @@ import (
 // eta estimates the remaining time of the running or offered plan in seconds. It returns nil if any
 // remaining step has no estimate.
 func eta(in Input) *float64 {
-	var remaining []plan.Step
-	switch {
-	case in.State.Run != nil:
-		remaining = undone(in.State)
-	case in.Offer != nil:
-		remaining = in.Offer.Steps
-	default:
-		return nil
+	if in.State.Run == nil {
+		return offeredSeconds(in.Offer)
 	}
 	total, pace := 0.0, medianRestartSeconds(in.State)
-	for _, st := range remaining {
+	for _, st := range undone(in.State) {
 		sec := st.Expected
 		if st.Kind == plan.Roll && pace != nil {
 			sec = pace
 		}
-		if st.Kind == plan.SoakEnd && in.State.Run != nil {
+		if st.Kind == plan.SoakEnd {
 			rest := max(in.Clock.Target(in.State.Run.Plan)-in.Clock.Elapsed, 0).Seconds()
 			sec = &rest
-		}
-		if st.Kind == plan.SoakEnd && in.State.Run == nil && in.Offer != nil {
-			soak := in.Offer.Limits.Soak.Seconds()
-			sec = &soak
 		}
 		if st.Kind == plan.SoakBegin {
 			zero := 0.0
@@ -42,7 +32,7 @@ func eta(in Input) *float64 {
 			return nil
 		}
 		spent := 0.0
-		if in.State.Run != nil && st.ID == in.State.Run.Open && st.Kind != plan.SoakEnd {
+		if st.ID == in.State.Run.Open && st.Kind != plan.SoakEnd {
 			spent = in.Now.Sub(in.State.Run.OpenedAt).Seconds()
 		}
 		total += max(*sec-spent, 0) / float64(expectedBatch(in.State.Run, st))
@@ -51,12 +41,22 @@ func eta(in Input) *float64 {
 	return &total
 }
 
+func offeredSeconds(offer *plan.Plan) *float64 {
+	if offer == nil {
+		return nil
+	}
+	if total, waits := offer.Duration(); len(waits) == 0 {
+		return new(total.Seconds())
+	}
+	return nil
+}
+
 // expectedBatch returns how many steps are expected to run concurrently, including this one. Once
 // the batch limit stops growing, it caps the forecast.
 func expectedBatch(run *record.Run, step plan.Step) int {
 	size := max(step.ExpectedBatch, 1)
 	switch {
-	case run == nil || size == 1:
+	case size == 1:
 	case step.ID == run.Open:
 		return 1
 	case run.LastLoad(step.Mode).Why != "":

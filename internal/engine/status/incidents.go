@@ -2,11 +2,13 @@ package status
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
 )
 
@@ -19,6 +21,9 @@ func waived(in *Input, was Problem, subjects map[subject]time.Time) bool {
 			_, listed := subjects[subject{p.Topic, p.Partition}]
 			return listed && affected(&p)
 		})
+	}
+	if overridden(in, was, subjects) {
+		return true
 	}
 	switch was.ID {
 	case NodeDown, BrokersUnavailable:
@@ -49,6 +54,17 @@ func waived(in *Input, was Problem, subjects map[subject]time.Time) bool {
 	}
 }
 
+// overridden reports whether an operator has overridden a gate that reported the problem. Any gate
+// can delay a step or a soak.
+func overridden(in *Input, was Problem, subjects map[subject]time.Time) bool {
+	isDelay := was.ID == StepSlow || was.ID == SoakStalled
+	covers := func(a gates.Acceptance) bool {
+		return a.At.After(was.Since) && (isDelay || slices.Contains(was.Gates, a.Gate))
+	}
+	dismissed := func(s subject) bool { return in.State.Dismissed[s.name] }
+	return slices.ContainsFunc(in.State.Accepted, covers) || slices.ContainsFunc(slices.Collect(maps.Keys(subjects)), dismissed)
+}
+
 // inheritsDivergence reports that the journal has such a condition open, and this service has not judged it yet.
 func inheritsDivergence(in *Input) bool {
 	return slices.ContainsFunc([]ConditionID{MetadataDiverged, DualWriteStopped}, func(id ConditionID) bool {
@@ -70,8 +86,12 @@ func recentIncidents(in *Input) []record.Condition {
 // RecentIncidents describes the conditions that have ended in the last day.
 func (s Status) RecentIncidents(now time.Time) (lines []string) {
 	for _, c := range s.Incidents {
+		format := "%s for %s, until %s ago: %s"
+		if c.Waived {
+			format = "%s for %s; its tracking ended %s ago without a recovery: %s"
+		}
 		severity := humanize.Capitalize(string(ConditionID(c.ID).Severity()))
-		lines = append(lines, fmt.Sprintf("%s for %s, until %s ago: %s", severity, humanize.Age(c.Until.Sub(c.Since)), humanize.Age(now.Sub(c.Until)), c.Headline))
+		lines = append(lines, fmt.Sprintf(format, severity, humanize.Age(c.Until.Sub(c.Since)), humanize.Age(now.Sub(c.Until)), c.Headline))
 	}
 	return lines
 }

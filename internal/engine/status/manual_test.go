@@ -22,7 +22,7 @@ func TestManual_HasEveryLinkedSection(t *testing.T) {
 		if _, rendered := pages[name]; !rendered {
 			markdown, err := docs.Files.ReadFile(name)
 			if err == nil {
-				pages[name], err = web.NewManualPage(markdown)
+				pages[name], err = web.NewManualPage(name, markdown)
 			}
 			if err != nil {
 				t.Fatal(err)

@@ -4,7 +4,6 @@ package status
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"migrator/internal/config"
@@ -53,7 +52,7 @@ type Status struct {
 	Remedies      []Remedy           `json:"remedies,omitempty"`         // of all problems, in the order in which to apply them
 	Armed         string             `json:"armed,omitempty"`            // what is approved, scheduled or paused, and by whom
 	Incidents     []record.Condition `json:"recent_incidents,omitempty"` // conditions that ended in the last day, newest first
-	Reminders     []string           `json:"reminders,omitempty"`        // Unapplied, absent brokers, leftovers, and nodes that do not start at boot
+	Reminders     []string           `json:"reminders,omitempty"`        // what needs an operator, but is not urgent
 	LoadDrill     string             `json:"-"`                          // the cost of a drill in load, if one can start
 	Unapplied     []string           `json:"unapplied,omitempty"`        // changes to migrations.yaml that are not in effect
 	Detail        string             `json:"detail"`                     // the current decision, in terms of steps and gates
@@ -72,7 +71,9 @@ type Status struct {
 	ZooKeeper     []ZooKeeperServer  `json:"zookeeper,omitempty"` // while the migration needs it
 	Partitions    *int               `json:"partitions,omitempty"`
 	CatchUp       *facts.CatchUp     `json:"catch_up,omitempty"` // while a plan runs and a live broker is out of an ISR
-	Quorum        *quorum.Summary    `json:"quorum"`             // null while the cluster does not depend on one
+	Metadata      Metadata           `json:"metadata"`
+	ProduceWait   *float64           `json:"produce_wait_seconds,omitempty"` // the canary's longest in the last seconds
+	Quorum        *quorum.Summary    `json:"quorum"`                         // null while the cluster does not depend on one
 	Applications  *Applications      `json:"applications,omitempty"`
 	Soak          *Soak              `json:"soak"`
 	Drill         *Drill             `json:"drill"`
@@ -155,6 +156,9 @@ type Node struct {
 	Absent      record.Absence `json:"absent,omitempty"`  // set with Lost, if the broker was not added yet or was removed
 	Restore     string         `json:"restore,omitempty"` // somebody changed its file: where the service offers what it was
 	Idle        bool           `json:"idle"`              // it need not run now: not set up yet, being restarted, or stopped for good
+
+	// RestartPending is set from an accepted edit until migrator has restarted the node.
+	RestartPending bool `json:"restart_pending,omitempty"`
 
 	CanaryLatencyMS float64 `json:"canary_latency_ms,omitempty"` // of its last produce requests to this broker
 }
@@ -253,28 +257,28 @@ type Plan struct {
 	BeyondGuide []string `json:"beyond_guide"`
 	// Choices are set only by `migrator plan`.
 	Choices []planner.Choice `json:"batch_choices,omitempty"`
+	// Summary is what an operator reads before an approval. The service of release 1.1 sends none.
+	Summary *PlanSummary `json:"summary,omitempty"`
+	// ExpectedSeconds is the duration of the whole plan with its soak, without waits that have no estimate.
+	ExpectedSeconds float64 `json:"expected_seconds"`
+	// Controllers tell the roles of the nodes in the steps.
+	Controllers []int32         `json:"controllers,omitempty"`
+	Waits       []plan.StepKind `json:"-"`
+	SoakSeconds float64         `json:"soak_seconds,omitempty"`
 	// Suspends is the phase that waits for a running plan for one broker.
 	Suspends cluster.Phase `json:"-"`
 }
 
-// OnExit says what happens if a node exits, or is empty if the plan only blocks.
-func (p Plan) OnExit() string {
-	if !p.Restores {
-		return ""
+// RoleOf returns the role of a node in the plan.
+func (p Plan) RoleOf(id int32) cluster.Role {
+	if slices.Contains(p.Controllers, id) {
+		return cluster.Controller
 	}
-	return "If a node exits after a change that can be undone, migrator starts it with its previous file and Kafka version, and blocks the plan."
+	return cluster.Broker
 }
 
-// Deviations is BeyondGuide as a sentence.
-func (p Plan) Deviations() string {
-	if p.BeyondGuide == nil { // from a service of an earlier release
-		return ""
-	}
-	if len(p.BeyondGuide) == 0 {
-		return "This plan changes nothing beyond Kafka's guide."
-	}
-	return "Beyond Kafka's guide: " + strings.Join(p.BeyondGuide, "; ") + "."
-}
+// NameBatch names the nodes of a step, or counts them.
+func (p Plan) NameBatch(ids []int32) string { return p.RoleOf(ids[0]).NameNodes(ids) }
 
 // DiffGroups groups the nodes that get the same change.
 func (p Plan) DiffGroups() diffgroup.Index {

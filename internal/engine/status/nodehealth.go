@@ -55,17 +55,17 @@ func (s *Status) HealthOf(node Node) NodeHealth {
 	case n.isController() && s.quorumUnconfirmed():
 		return NodeHealth{NodeDegraded, "running, quorum not confirmed"}
 	case n.awaitsMode() && n.restartBlocked():
-		return NodeHealth{NodeDegraded, "restarted, still in " + ModeName(*n.Mode)}
+		return NodeHealth{NodeDegraded, "restarted, still in " + n.Mode.Name()}
 	case n.awaitsMode() && n.leadsQuorum():
 		return NodeHealth{NodePending, "active controller, restart pending"}
 	case n.awaitsMode():
-		return NodeHealth{NodePending, "pending, in " + ModeName(*n.Mode)}
+		return NodeHealth{NodePending, "pending, in " + n.Mode.Name()}
 	case n.leadsQuorum() && s.QuorumUnused:
 		return NodeHealth{NodeHealthy, "quorum leader, not yet in charge of the brokers"}
 	case n.Leader:
 		return NodeHealth{NodeLeading, "active controller"}
 	default:
-		return NodeHealth{NodeHealthy, "in " + ModeName(*n.Mode)}
+		return NodeHealth{NodeHealthy, "in " + n.Mode.Name()}
 	}
 }
 
@@ -84,18 +84,6 @@ func (s Status) PlannedStops() []int32 {
 
 // InBatch reports whether the open step works on the node.
 func (s *Status) InBatch(id int32) bool { return s.Step != nil && slices.Contains(s.Step.Batch, id) }
-
-// ModeName is a mode as it appears in a sentence.
-func ModeName(m cluster.Mode) string {
-	switch m {
-	case cluster.ZK:
-		return "ZooKeeper mode"
-	case cluster.KRaft:
-		return "KRaft mode"
-	default:
-		return "migration mode"
-	}
-}
 
 // nodeInStatus has the conditions of HealthOf.
 type nodeInStatus struct {

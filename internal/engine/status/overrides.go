@@ -24,6 +24,11 @@ func (o Override) Scope() string {
 	return "for " + sanitize.Line(humanize.List(o.Subjects, namedAtOnce)) + ", " + gates.OverrideLifetime(o.Gate)
 }
 
+// String is the override as a sentence.
+func (o Override) String() string {
+	return operator(o.By) + " has overridden the gate " + o.Gate + " " + o.Scope() + "."
+}
+
 func overridesOf(s record.State) (out []Override) {
 	if s.Finished {
 		return nil

@@ -21,6 +21,7 @@ func nodeOf(in *Input, n cluster.Node, replicas map[int32]Replicas) Node {
 	if sha, changed := in.changedFile(n.ID); changed {
 		out.Restore = fileAt(in.Name, sha)
 	}
+	out.RestartPending = in.State.Nodes[n.ID].BeforeEdit != "" && !in.State.Finished
 	mode := in.Snapshot.Mode(n)
 	if m, ok := mode.Get(); ok {
 		out.Mode = &m
@@ -265,7 +266,8 @@ func clientStallOf(in Input) *float64 {
 
 func planOf(in Input) (*Plan, *StepView) {
 	if run := in.State.Run; run != nil {
-		p := &Plan{Name: run.Plan.Called(), Phase: run.Plan.Phase, Digest: run.Plan.Digest, Running: true, Revert: run.Plan.Revert, Restores: run.Plan.Restores && in.Config.Roll.Restores(), Steps: []StepView{}, BeyondGuide: changes.BeyondGuide(run.Plan.Steps)}
+		p := outline(run.Plan)
+		p.Running, p.Restores = true, p.Restores && in.Config.Roll.Restores()
 		if run.Plan.Is(plan.NodeRole) {
 			p.Suspends = pendingPhase(in.State)
 		}
@@ -288,11 +290,19 @@ func planOf(in Input) (*Plan, *StepView) {
 
 // Planned shows a plan that does not run.
 func Planned(p plan.Plan, approval bool) *Plan {
-	out := &Plan{Name: p.Called(), Phase: p.Phase, Digest: p.Digest, Approval: approval, Revert: p.Revert, Restores: p.Restores, Steps: []StepView{}, BeyondGuide: changes.BeyondGuide(p.Steps)}
+	out := outline(p)
+	out.Approval = approval
 	for _, st := range p.Steps {
 		out.Steps = append(out.Steps, StepView{Step: st, State: "planned", Actions: []Action{}})
 	}
 	return out
+}
+
+// outline is a plan without its steps.
+func outline(p plan.Plan) *Plan {
+	total, waits := p.Duration()
+	return &Plan{Name: p.Called(), Phase: p.Phase, Digest: p.Digest, Revert: p.Revert, Restores: p.Restores, Steps: []StepView{}, BeyondGuide: changes.BeyondGuide(p.Steps),
+		ExpectedSeconds: total.Seconds(), Waits: waits, SoakSeconds: p.Limits.Soak.Seconds()}
 }
 
 func stepView(s record.State, st plan.Step) StepView {

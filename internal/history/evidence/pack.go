@@ -134,6 +134,7 @@ type Verdict struct {
 	Source     string    `json:"source"`
 	ObservedAt time.Time `json:"observed_at"`
 	Since      time.Time `json:"since"` // when it began to read so
+	Overridden bool      `json:"overridden,omitempty"`
 }
 
 // Drill is every drill of the present attempt.

@@ -34,7 +34,7 @@ func (t *table) add(cells ...string) {
 }
 
 func appendixOf(p evidence.Pack, all []restarts) appendix {
-	restarted := table{Title: "Restarts", Columns: []string{"Node", "Restarts", "From stop to healthy", "Failed starts"}}
+	restarted := table{Title: "Restarts", Columns: []string{"Node", "Restarts", "From the stop to the end of the step", "Failed starts"}}
 	for _, r := range all {
 		var took []string
 		for _, d := range r.took {

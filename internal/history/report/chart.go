@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/history/evidence"
+	"migrator/internal/history/series"
 )
 
 // The plot area, in the units of the SVG.
@@ -22,13 +23,13 @@ type chart struct {
 	Grid    []label
 	Path    string
 	Markers []label
+	scale   series.Scale
 }
 
 // band is a plan, or the time between two plans if it has no name.
 type band struct {
-	Name, Took  string
-	X, Width    float64
-	from, until time.Time
+	Name, Took string
+	X, Width   float64
 }
 
 type label struct {
@@ -41,7 +42,10 @@ func chartOf(p evidence.Pack) *chart {
 	if len(p.ProduceWaits) == 0 || len(p.Plans) == 0 {
 		return nil
 	}
-	c := &chart{Bands: bandsOf(p)}
+	c := &chart{scale: scaleOf(p)}
+	for _, s := range c.scale {
+		c.Bands = append(c.Bands, band{s.Name, humanize.Age(s.Until.Sub(s.From)), math.Round(plotLeft + plotWidth*s.X), math.Round(plotWidth * s.Width)})
+	}
 	decades := max(math.Ceil(math.Log10(longestWait(p))), 4) - 1 // above 10 ms
 	y := func(ms float64) float64 {
 		return math.Round(plotBottom - plotRange*(math.Log10(max(ms, 10))-1)/decades)
@@ -67,15 +71,8 @@ func chartOf(p evidence.Pack) *chart {
 	return c
 }
 
-// bandsOf compresses long plans, so that a soak of days leaves room for a roll of minutes.
-func bandsOf(p evidence.Pack) []band {
-	var bands []band
-	total := 0.0
-	add := func(name string, from, until time.Time, weight float64) {
-		b := band{Name: name, Took: humanize.Age(until.Sub(from)), X: total, from: from, until: until}
-		b.Width = weight * math.Log1p(min(max(until.Sub(from), time.Second), time.Hour).Seconds())
-		bands, total = append(bands, b), total+b.Width
-	}
+func scaleOf(p evidence.Pack) series.Scale {
+	var spans []series.Span
 	for i, plan := range p.Plans {
 		ended, next := *cmp.Or(plan.Ended, &p.Generated), p.Generated
 		if i+1 < len(p.Plans) {
@@ -85,20 +82,9 @@ func bandsOf(p evidence.Pack) []band {
 		if plan.Revert {
 			name = "revert"
 		}
-		add(name, plan.ApprovedAt, ended, 1)
-		add("", ended, next, 0.2)
+		spans = append(spans, series.Span{Name: name, From: plan.ApprovedAt, Until: ended}, series.Span{From: ended, Until: next})
 	}
-	for i, b := range bands {
-		bands[i].X, bands[i].Width = math.Round(plotLeft+plotWidth*b.X/total), math.Round(plotWidth*b.Width/total)
-	}
-	return bands
+	return series.NewScale(spans)
 }
 
-func (c *chart) x(t time.Time) float64 {
-	for _, b := range c.Bands {
-		if t.Before(b.until) {
-			return math.Round(b.X + b.Width*max(t.Sub(b.from).Seconds(), 0)/max(b.until.Sub(b.from).Seconds(), 1))
-		}
-	}
-	return plotLeft + plotWidth
-}
+func (c *chart) x(t time.Time) float64 { return math.Round(plotLeft + plotWidth*c.scale.Position(t)) }

@@ -17,8 +17,7 @@ type Curves struct {
 	Series      []Series    `json:"series"`
 	Marks       []Mark      `json:"marks"`
 
-	Latest Values   `json:"-"` // the newest sample
-	Recent []Values `json:"-"` // the last minutes, oldest first
+	Latest Values `json:"-"` // the newest sample
 
 	segments []segment
 	limits   Values
@@ -51,7 +50,7 @@ func (c Curves) Of(name Name) Series {
 func (r *Recorder) Curves(limits Values) Curves {
 	out := Curves{StepSeconds: max(r.step, minStep).Seconds(), Times: []time.Time{}, Marks: append([]Mark{}, r.marks.all...)}
 	out.segments, out.limits = r.copySegments(), limits
-	out.Latest, out.Recent = r.recent.latest, slices.Clone(r.recent.points)
+	out.Latest = r.latest
 	for _, p := range r.points {
 		out.Times = append(out.Times, p.at)
 	}

@@ -47,12 +47,12 @@ func (m *marks) add(more []Mark) {
 	slices.SortStableFunc(m.all, func(a, b Mark) int { return a.At.Compare(b.At) })
 	for len(m.all) > Most {
 		m.step = max(2*m.step, minStep)
-		m.all = Joined(m.all, m.step)
+		m.all = joined(m.all, m.step)
 	}
 }
 
-// Joined merges the marks of the same kind within each interval of length span.
-func Joined(all []Mark, span time.Duration) []Mark {
+// joined merges the marks of the same kind within each interval of length span.
+func joined(all []Mark, span time.Duration) []Mark {
 	type bucket struct {
 		kind Kind
 		at   time.Time

@@ -38,7 +38,7 @@ func Take(in Input, since time.Time) Sample {
 		out.Values[Write] = toMillis(facts.LongestWait(c.Waits, c.Stall, in.Before))
 		out.Values[MetadataWrite] = toMillis(facts.LongestWait(c.MetadataWaits, c.MetadataStall, in.Before))
 	}
-	if behind, ok := zooKeeperLag(in); ok {
+	if behind, ok := in.Snapshot.DualWriteLag(in.Controllers); ok {
 		out.Values[Behind] = float64(behind)
 	}
 	if partitions, ok := in.Snapshot.Partitions().Get(); ok {
@@ -67,18 +67,6 @@ func Take(in Input, since time.Time) Sample {
 	case gates.Unknown: // a difference seen only once may be a write that is still propagating
 	}
 	return out
-}
-
-// zooKeeperLag returns how many metadata records ZooKeeper is behind. The lag is defined only
-// during dual writes, because Kafka stops updating /migration afterward.
-func zooKeeperLag(in Input) (int64, bool) {
-	log, okLog := in.Snapshot.Log.Get()
-	z, okZ := in.Snapshot.Migration.Get()
-	leader, ok := in.Snapshot.Leader(in.Controllers).Get()
-	if !okLog || !okZ || !ok || log.Image.State != cluster.StateMigration {
-		return 0, false
-	}
-	return z.Behind(leader.HighWatermark)
 }
 
 // Marks returns the restarts and drills that were journaled at or after since.

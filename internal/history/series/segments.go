@@ -72,6 +72,11 @@ func (c Curves) Between(from, until time.Time) Curves {
 			r.updateWorst(p.at, p.values)
 		}
 	}
+	for _, s := range c.Series { // an interval knows only its start
+		if s.Worst != nil && !s.Worst.At.Before(from) && !s.Worst.At.After(until) {
+			r.worst[s.Name] = *s.Worst
+		}
+	}
 	r.marks.all = slices.DeleteFunc(slices.Clone(c.Marks), func(m Mark) bool { return m.At.Before(from) || m.At.After(until) })
 	return r.Curves(c.limits)
 }

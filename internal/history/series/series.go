@@ -24,7 +24,7 @@ const (
 	OutOfSync     Name = "out_of_sync"       // under-replicated partitions
 	SoakStopped   Name = "soak_stopped"      // 1 while the soak clock is paused, 0 while it runs
 	Differences   Name = "differences"       // between ZooKeeper and the metadata log
-	Offline       Name = "offline"           // partitions without a leader; only in the recent values
+	Offline       Name = "offline"           // partitions without a leader; only in the latest values
 )
 
 // Names returns the charted series in display order.
@@ -68,7 +68,7 @@ type Recorder struct {
 	plans   []segment
 	worst   map[Name]Moment
 	marks   marks
-	recent  recent
+	latest  Values // not saved
 }
 
 // Until returns the time of the newest sample, or the zero time if there is none.
@@ -76,8 +76,7 @@ func (r *Recorder) Until() time.Time { return r.until }
 
 // See records a sample.
 func (r *Recorder) See(s Sample) {
-	r.recent.add(s)
-	if r.worst == nil {
+	if r.latest = s.Values; r.worst == nil {
 		r.worst, r.from = map[Name]Moment{}, s.At
 	}
 	r.updateWorst(s.At, s.Values)

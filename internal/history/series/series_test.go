@@ -66,7 +66,7 @@ func TestLoad_ResumesRecording(t *testing.T) {
 	for _, recorder := range []*Recorder{r, &restored} {
 		recorder.See(Sample{At: after(9 * 24 * time.Hour), Values: Values{Write: 4, Differences: 1}, Marks: []Mark{{At: after(9 * 24 * time.Hour), Kind: Started}}})
 	}
-	if diff := cmp.Diff(r.Curves(limits), restored.Curves(limits), cmpopts.IgnoreFields(Curves{}, "Recent", "segments", "limits")); diff != "" {
+	if diff := cmp.Diff(r.Curves(limits), restored.Curves(limits), cmpopts.IgnoreFields(Curves{}, "segments", "limits")); diff != "" {
 		t.Errorf("without and with a restart (-without +with):\n%s", diff)
 	}
 }

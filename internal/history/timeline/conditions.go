@@ -1,7 +1,11 @@
 package timeline
 
 import (
+	"cmp"
+	"slices"
+
 	"migrator/internal/base/humanize"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases/record"
 )
 
@@ -13,7 +17,7 @@ func (t *builder) condition(e record.Event) {
 	case e.Kind == record.KindRaised:
 		t.addEvent(e, Warned, c.Cause, "warning: %s", c.Headline)
 	case c.Waived:
-		t.addEvent(e, Warned, "no recovery was observed", "no longer tracked after %s: %s", humanize.Age(c.Until.Sub(c.Since)), c.Headline)
+		t.addEvent(e, Warned, "", "not resolved, but overridden or no longer tracked after %s: %s", humanize.Age(c.Until.Sub(c.Since)), c.Headline)
 	case c.Unobserved:
 		t.addEvent(e, Done, "", "resolved while migrator was not running: %s", c.Headline)
 	case c.Recurrences > 0:
@@ -23,4 +27,16 @@ func (t *builder) condition(e record.Event) {
 	}
 	last := &t.events[len(t.events)-1]
 	last.Nodes, last.Incident = e.Body.Condition.Nodes, true
+}
+
+// addRecoveredApplications reports the real end of an overridden stop, whose condition ended earlier.
+func (t *builder) addRecoveredApplications(e record.Event) {
+	incidents := cmp.Or(e.Body.Traffic, &record.Traffic{}).Incidents
+	for _, i := range incidents {
+		if i.Ended && slices.ContainsFunc(t.overridden, func(was traffic.Incident) bool { return was.Application == i.Application }) {
+			t.addEvent(e, Done, "", "%s continued after its overridden stop, or was deleted", i.Application)
+			t.events[len(t.events)-1].Incident = true
+		}
+	}
+	t.overridden = slices.DeleteFunc(slices.Clone(incidents), func(i traffic.Incident) bool { return !i.Overridden() })
 }

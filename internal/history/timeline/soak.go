@@ -3,6 +3,7 @@ package timeline
 import (
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/phases/record"
 )
 
@@ -22,16 +23,16 @@ func (t *builder) addSoak(e record.Event) {
 	switch {
 	case s.Required == 0: // a drill outside a soak has these entries too
 	case s.Interruption != "":
-		t.addEvent(e, Said, s.PauseReason().String(), "the soak clock is paused")
+		t.addEvent(e, Said, s.PauseReason().String(), "the soak clock stopped")
 		t.soak.paused = true
 	case s.Elapsed >= s.Required:
-		t.addEvent(e, Done, "", "completed a soak of %s", formatDuration(s.Elapsed))
+		t.addEvent(e, Done, "", "completed a soak of %s", humanize.Span(s.Required))
 	case s.HasLeader && t.soak.required != 0 && s.Required != t.soak.required:
-		t.addEvent(e, Said, "", "the required soak time changed to %s", formatDuration(s.Required))
+		t.addEvent(e, Said, "", "the required soak time changed to %s", humanize.Span(s.Required))
 	case s.RestartedBecause != "":
 		t.addEvent(e, Said, s.ResetReason().String(), "the soak was reset")
 	case s.Elapsed == 0 && !t.soak.started:
-		t.addEvent(e, Said, "", "the soak started: %s required", formatDuration(s.Required))
+		t.addEvent(e, Said, "", "started a soak of %s", humanize.Span(s.Required))
 		t.soak = soak{started: true}
 	}
 	if t.soak.required, t.soak.heldAt = s.Required, (time.Time{}); s.PausedBecause != "" {
@@ -46,9 +47,9 @@ func (t *builder) addSoakClock(e record.Event) {
 	wasHeldLong := !t.soak.heldAt.IsZero() && e.Time.Sub(t.soak.heldAt) > briefHold
 	switch {
 	case paused && !t.soak.paused:
-		t.addEvent(e, Said, c.PausedBy.OrRecorded(c.PausedBecause).String(), "the soak clock is paused")
+		t.addEvent(e, Said, c.PausedBy.OrRecorded(c.PausedBecause).String(), "the soak clock stopped")
 	case !paused && (t.soak.paused || wasHeldLong):
-		t.addEvent(e, Said, "", "the soak clock has resumed")
+		t.addEvent(e, Said, "", "the soak clock resumed")
 	}
 	t.soak.paused, t.soak.heldAt = paused, time.Time{}
 }

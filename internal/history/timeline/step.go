@@ -43,22 +43,42 @@ func (t *builder) step(e record.Event) {
 		if t.open == nil {
 			t.beginStep(e, b.StepDone.Step)
 		}
-		t.updateDetail(e.Time)
-		if load := e.Body.StepDone.Load; load != nil && load.Why != "" {
-			t.events[t.open.eventIndex].Detail += fmt.Sprintf("; next batch size at most %d: %s", load.Limit, load.Why)
-		}
-		t.events[t.open.eventIndex].End, t.open = Done, nil
+		t.completeStep(e)
 	default: // other entries do not belong to a step
 	}
+}
+
+func (t *builder) completeStep(e record.Event) {
+	var overridden []string
+	for _, v := range e.Body.StepDone.Verdicts {
+		if v.Overridden {
+			overridden = append(overridden, v.Gate)
+		}
+	}
+	event, step := &t.events[t.open.eventIndex], t.open.planStep
+	if event.Text = pastTense(step, t.plan.Of); len(overridden) > 0 {
+		event.End, event.Why = Warned, "continued with an override of "+humanize.List(overridden, maxListedSubjects)
+	} else {
+		event.End = Done
+		t.updateDetail(e.Time)
+	}
+	if load := e.Body.StepDone.Load; load != nil && load.Why != "" {
+		event.Detail += fmt.Sprintf("; next batch size at most %d: %s", load.Limit, load.Why)
+	}
+	if uneventful := event.Why == "" && !t.open.unclean; step.Kind == plan.Roll && uneventful {
+		event.restart = restart{rollingRestart{t.approvals, roleOf(step), step.Change()}, e.Time}
+	}
+	t.open = nil
 }
 
 func (t *builder) beginStep(e record.Event, id string) {
 	planStep, ok := t.plan.Step(id)
 	if !ok {
-		planStep = plan.Step{ID: id, Sentence: "step " + id}
+		planStep = plan.Step{ID: id, Sentence: "run the step " + id}
 	}
 	t.addEvent(e, Running, "", "%s", planStep.Title())
-	t.events[len(t.events)-1].Nodes = planStep.Batch
+	event := &t.events[len(t.events)-1]
+	event.Nodes, event.quiet = planStep.Batch, planStep.Kind.Soaks() || planStep.Kind == plan.DrillStep
 	t.open = &step{eventIndex: len(t.events) - 1, planStep: planStep, started: map[string]time.Time{}, durations: map[plan.ActionKind]time.Duration{}}
 }
 
@@ -113,6 +133,7 @@ func (t *builder) failStep(reason string) bool {
 		return false
 	}
 	a := &t.events[t.open.eventIndex]
+	a.Text = "could not " + a.Text
 	a.End, a.Why, t.open = Failed, sanitize.Line(cmp.Or(reason, a.Why)), nil
 	return true
 }

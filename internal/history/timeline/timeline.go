@@ -5,13 +5,14 @@ package timeline
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -40,9 +41,11 @@ type Event struct {
 	Why    string // the cause of a failure, or the reason that the user gave
 	Nodes  []int32
 
-	Phase     cluster.Phase // the phase that the cluster entered; empty for other events
-	Incident  bool          // a condition was raised or cleared
-	SoakClock bool          // the soak started, paused, resumed, was reset or ended
+	Incident bool   // a condition was raised or cleared
+	Plan     string // the plan that runs after the event; empty between plans
+
+	restart restart // set for a completed step of a rolling restart
+	quiet   bool    // other events describe it, unless it fails
 }
 
 // builder replays journal entries into events.
@@ -52,6 +55,10 @@ type builder struct {
 	open      *step
 	suspended *builder // saves plan and open while a single-broker plan runs
 	soak      soak
+	running   string // see Event.Plan
+	approvals int
+	// overridden are the applications that were still stopped after an override.
+	overridden []traffic.Incident
 }
 
 // List converts journal entries to events, oldest first.
@@ -66,20 +73,18 @@ func List(events []record.Event) []Event {
 		}
 		t.applyEntry(e)
 		if saved := t.suspended; saved != nil && (e.Kind == record.KindPlanDone || e.Kind == record.KindPlanVoid) {
-			t.plan, t.open, t.suspended = saved.plan, saved.open, nil
+			t.plan, t.open, t.running, t.suspended = saved.plan, saved.open, saved.running, nil
+			t.events[len(t.events)-1].Plan = t.running
 		}
 	}
-	return t.events
+	return slices.DeleteFunc(t.events, func(e Event) bool { return e.quiet && e.End != Failed })
 }
 
 // serviceActor is the actor of entries that no user requested.
 const serviceActor = "migrator"
 
 func (t *builder) addEvent(e record.Event, end End, reason, format string, args ...any) {
-	a := Event{At: e.Time, Seq: e.Seq, Text: fmt.Sprintf(format, args...), End: end, Why: sanitize.Line(reason)}
-	if a.SoakClock = e.Kind == record.KindSoak || e.Kind == record.KindSoakClock; e.Kind == record.KindMoved {
-		a.Phase = e.Body.Moved.To
-	}
+	a := Event{At: e.Time, Seq: e.Seq, Text: fmt.Sprintf(format, args...), End: end, Why: sanitize.Line(reason), Plan: t.running}
 	if e.Actor != serviceActor {
 		a.Who = e.Actor
 	}
@@ -94,26 +99,32 @@ func (t *builder) applyEntry(e record.Event) {
 	case record.KindAdopted:
 		t.addEvent(e, Said, "", "adopted the cluster in its current state")
 	case record.KindMoved:
-		t.addEvent(e, Said, b.Moved.Why, "the cluster is in phase %s", b.Moved.To)
+		t.addEvent(e, Said, "", "the cluster entered the phase %s", b.Moved.To)
 	case record.KindApproved:
 		if t.suspended = nil; b.Approved.Plan.Is(plan.NodeRole) {
-			t.suspended, t.open = &builder{plan: t.plan, open: t.open}, nil
+			t.suspended, t.open = &builder{plan: t.plan, open: t.open, running: t.running}, nil
 		}
 		if t.plan = b.Approved.Plan; t.suspended == nil {
 			t.soak.started = false
 		}
-		t.addEvent(e, Said, "", "approved %q (digest %.8s)", catalog.Title(t.plan.Called()), t.plan.Digest)
+		if t.approvals, t.running = t.approvals+1, t.plan.Called(); t.plan.Revert {
+			t.running = "revert"
+		}
+		t.addEvent(e, Said, "", "approved %s (digest %.8s)", planName(t.plan.Called()), t.plan.Digest)
 	case record.KindOpened, record.KindIntent, record.KindOutcome, record.KindStepDone:
 		t.step(e)
 	case record.KindPlanDone:
-		if t.plan.Is(plan.CleanupRole) {
-			t.addEvent(e, Done, "", "The cleanup after %q is complete", catalog.Title(t.plan.Called()))
+		if t.running = ""; t.plan.Is(plan.CleanupRole) {
+			t.addEvent(e, Done, "", "completed the cleanup after %s", planName(t.plan.Called()))
 			break
 		}
-		t.addEvent(e, Done, "", "%q is complete", catalog.Title(t.plan.Called()))
+		t.addEvent(e, Done, "", "completed %s", planName(t.plan.Called()))
 	case record.KindPlanVoid:
 		t.failStep("")
-		t.addEvent(e, Failed, b.Plan.Why, "%q was canceled", catalog.Title(t.plan.Called()))
+		t.running = ""
+		t.addEvent(e, Failed, b.Plan.Why, "canceled %s", planName(t.plan.Called()))
+	case record.KindTraffic:
+		t.addRecoveredApplications(e)
 	case record.KindBlocked:
 		t.addBlocked(e)
 	case record.KindRaised, record.KindCleared:
@@ -134,11 +145,11 @@ func (t *builder) addNotice(e record.Event) {
 	b := e.Body
 	switch e.Kind {
 	case record.KindListed:
-		t.addEvent(e, Said, "", "broker %d is listed in migrations.yaml, but has not been added", *b.Listed)
+		t.addEvent(e, Said, "", "found broker %d in migrations.yaml before it was added", *b.Listed)
 	case record.KindRepair:
-		t.addEvent(e, Said, "", "%s", describeRepair(e.Actor, *b.Repair))
+		t.addEvent(e, Said, "", "%s", describeRepair(*b.Repair))
 	case record.KindLifted:
-		t.addEvent(e, Said, "", "the blocking condition has cleared; continuing")
+		t.addEvent(e, Said, "", "continued, because the cause of the block had ended")
 	case record.KindRetried:
 		t.addEvent(e, Said, b.Retried.Why, "retried the step")
 	case record.KindPaused:
@@ -158,27 +169,27 @@ func (t *builder) addNotice(e record.Event) {
 			t.addEvent(e, Said, strings.Join(edit.Keys, ", "), "accepted the edited properties file of node %d", edit.Node)
 		}
 	case record.KindRelisted:
-		t.addEvent(e, Said, "", "the properties file of node %d lists the new controllers", b.Relisted.Node)
+		t.addEvent(e, Said, "", "found the new controllers in the properties file of node %d", b.Relisted.Node)
 	case record.KindReturned:
-		t.addEvent(e, Said, "", "broker %d, which was accepted as lost, is running again", b.Returned.Node)
+		t.addEvent(e, Said, "", "broker %d, which was accepted as lost, returned", b.Returned.Node)
 	case record.KindOnward:
-		t.addEvent(e, Done, "", "the migration is finalized; the upgrade plans follow")
+		t.addEvent(e, Done, "", "finalized the migration; the upgrade plans follow")
 	case record.KindSkipped:
-		t.addEvent(e, Said, "", "skipped %q", catalog.Title(b.Plan.Of))
+		t.addEvent(e, Said, "", "skipped %s", planName(b.Plan.Of))
 	case record.KindFinished:
-		t.addEvent(e, Done, "", "the migration is finished")
+		t.addEvent(e, Done, "", "finished the migration")
 	case record.KindAgreed:
-		t.addEvent(e, Said, "", "gave the first of two approvals for %q (digest %.8s)", catalog.Title(b.Agreed.Plan), b.Agreed.Digest)
+		t.addEvent(e, Said, "", "gave the first of two approvals for %s (digest %.8s)", planName(b.Agreed.Plan), b.Agreed.Digest)
 	case record.KindLapsed:
 		if b.Lapsed.Withdrawn() {
 			t.addEvent(e, Said, "", "withdrew the first approval")
 			return
 		}
-		t.addEvent(e, Said, cmp.Or(b.Lapsed.Why, "the plan has changed"), "the first approval is no longer valid")
+		t.addEvent(e, Said, cmp.Or(b.Lapsed.Why, "the plan changed"), "the first approval lapsed")
 	case record.KindScheduled:
-		t.addEvent(e, Said, "", "approved %q for a later start (digest %.8s)", catalog.Title(b.Scheduled.Plan), b.Scheduled.Digest)
+		t.addEvent(e, Said, "", "approved %s for a later start (digest %.8s)", planName(b.Scheduled.Plan), b.Scheduled.Digest)
 	case record.KindUnscheduled:
-		t.addEvent(e, Said, b.Unscheduled.Why, "canceled the approval of %q", catalog.Title(b.Unscheduled.Plan))
+		t.addEvent(e, Said, b.Unscheduled.Why, "canceled the approval of %s", planName(b.Unscheduled.Plan))
 	case record.KindRehearsed:
 		t.addEvent(e, Said, "", "registered a successful rehearsal")
 	default: // canary statistics are shown with the soak results
@@ -193,20 +204,27 @@ func (t *builder) addBlocked(e record.Event) {
 		reason = b.What
 	}
 	if b.Headline != "" {
-		reason = strings.TrimSpace(b.Headline + " " + b.Why)
+		reason = strings.TrimSpace(b.Headline + " " + humanize.Sentence(b.Why))
 	}
 	if !t.failStep(reason) {
-		t.addEvent(e, Failed, reason, "stopped")
+		t.addEvent(e, Failed, reason, "the migration was blocked")
 	}
 }
 
+func planName(name string) string {
+	if row, _ := catalog.Named(name); row.Reverts() {
+		return "the " + catalog.Title(name)
+	}
+	return "the plan " + name
+}
+
 func describeDrill(d facts.Drill) string {
-	text := fmt.Sprintf("failover drill (%s) on controller %d", d.Kind, d.Node)
+	text := fmt.Sprintf("ran a %s failover drill on controller %d", d.Kind, d.Node)
 	if d.Baseline {
-		text = "baseline failover of the ZooKeeper-mode controller"
+		text = "measured a failover of the ZooKeeper-mode controller"
 	}
 	if d.UnavailableMS != nil {
-		text += ", no metadata writes for " + formatDuration(time.Duration(*d.UnavailableMS)*time.Millisecond)
+		text += ": no metadata writes for " + formatDuration(time.Duration(*d.UnavailableMS)*time.Millisecond)
 	}
 	return text
 }
@@ -235,7 +253,7 @@ func DescribeOverrideEnd(o record.OverrideEnded) string {
 	if o.Withdrawn() {
 		return "withdrew the override of the gate " + o.Gate
 	}
-	return fmt.Sprintf("the override of the gate %s has ended for %s, because the fault has ended or changed", o.Gate, humanize.List(o.Subjects, maxListedSubjects))
+	return fmt.Sprintf("the override of the gate %s ended for %s, because the fault ended or changed", o.Gate, humanize.List(o.Subjects, maxListedSubjects))
 }
 
 // maxListedSubjects is the number of subjects that one line lists by name.

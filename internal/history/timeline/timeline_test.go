@@ -10,6 +10,7 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -39,7 +40,7 @@ func entryAt(seconds float64, kind record.Kind, b record.Body) record.Event {
 func approved(actor string) record.Event {
 	two := int32(2)
 	e := entryAt(0, record.KindApproved, record.Body{Approved: &record.Approved{Plan: plan.Plan{Phase: cluster.Load, Digest: "44d40b06ffff", Steps: []plan.Step{{
-		ID: "roll-2", Sentence: "restart broker 2", Batch: []int32{2}, Actions: []plan.Action{{ID: "stop-2", Kind: plan.Stop, Node: &two}, {ID: "start-2", Kind: plan.Start, Node: &two}}}}}}})
+		ID: "roll-2", Kind: plan.Roll, Mode: cluster.KRaft, Done: []string{gates.ISRAsBefore}, Sentence: "restart broker 2", Batch: []int32{2}, Actions: []plan.Action{{ID: "stop-2", Kind: plan.Stop, Node: &two}, {ID: "start-2", Kind: plan.Start, Node: &two}}}}}}})
 	e.Actor = actor
 	return e
 }
@@ -61,14 +62,17 @@ func TestStep_IsOneLineWithDurations(t *testing.T) {
 	}{
 		"in progress": {nil, []string{"2  restart broker 2 [running] stopped in 2.1 s |"}},
 		"done": {[]record.Event{outcome(8, "start-2", true), entryAt(9.2, record.KindStepDone, record.Body{StepDone: &record.StepDone{Step: "roll-2"}})},
-			[]string{"2  restart broker 2 [done] stopped in 2.1 s, started in 4.9 s, healthy after 1.2 s |"}},
+			[]string{"2  restarted broker 2 in KRaft mode [done] stopped in 2.1 s, started in 4.9 s, healthy after 1.2 s |"}},
+		"an override is no recovery": {[]record.Event{outcome(8, "start-2", true),
+			entryAt(9.2, record.KindStepDone, record.Body{StepDone: &record.StepDone{Step: "roll-2", Verdicts: []record.Seen{{Gate: gates.ISRAsBefore, Overridden: true}}}})},
+			[]string{"2  restarted broker 2 in KRaft mode [warning] stopped in 2.1 s, started in 4.9 s | continued with an override of isr-as-before"}},
 		"retry after a failure starts a new line": {[]record.Event{outcome(4, "start-2", false),
 			entryAt(5, record.KindBlocked, record.Body{Blocked: &record.Blocked{Step: "roll-2", What: "start-2: exit 1", Why: "No space left\x1b[2J on device"}}),
 			entryAt(60, record.KindRetried, record.Body{}), intent(60, "start-2")},
-			[]string{"2  restart broker 2 [failed] stopped in 2.1 s | No space left [2J on device", "8  retried the step []  |", "9  restart broker 2 [running]  |"}},
+			[]string{"2  could not restart broker 2 [failed] stopped in 2.1 s | No space left [2J on device", "8  retried the step []  |", "9  restart broker 2 [running]  |"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			want := append([]string{`1 anna approved "load" (digest 44d40b06) []  |`}, row.want...)
+			want := append([]string{`1 anna approved the plan load (digest 44d40b06) []  |`}, row.want...)
 			if diff := cmp.Diff(want, renderLines(append(stopped, row.then...)...)); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
@@ -85,7 +89,7 @@ func TestList_ReportsOnlySoakTransitions(t *testing.T) {
 	got := renderLines(entryAt(0, record.KindSoak, record.Body{Soak: &record.Soak{Required: day}}), clock(time.Hour, ""), clock(2*time.Hour, ""),
 		clock(3*time.Hour, "ZooKeeper is unreachable"), clock(3*time.Hour, "ZooKeeper is unreachable"), clock(4*time.Hour, ""),
 		entryAt(day.Seconds(), record.KindSoak, record.Body{Soak: &record.Soak{Required: day, Elapsed: day}}))
-	want := []string{"1  the soak started: 24 h required []  |", "4  the soak clock is paused []  | ZooKeeper is unreachable", "6  the soak clock has resumed []  |", "7  completed a soak of 24 h [done]  |"}
+	want := []string{"1  started a soak of 24 h []  |", "4  the soak clock stopped []  | ZooKeeper is unreachable", "6  the soak clock resumed []  |", "7  completed a soak of 24 h [done]  |"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -97,7 +101,7 @@ func TestList_StartsASoakOnce(t *testing.T) {
 	for heldFor, rows := range map[float64]int{1: 1, 3600: 2} { // only a long wait for the gates is shown
 		got := renderLines(drillInLoad, soak(record.Soak{Required: time.Hour}), soak(record.Soak{Required: time.Hour, HasLeader: true, PausedBecause: "1 of 2 polls"}),
 			entryAt(heldFor, record.KindSoakClock, record.Body{SoakClock: &record.SoakClock{}}))
-		if len(got) != rows || !strings.HasPrefix(got[0], "2  the soak started") {
+		if len(got) != rows || !strings.HasPrefix(got[0], "2  started a soak") {
 			t.Errorf("held for %v s: %q", heldFor, got)
 		}
 	}
@@ -133,6 +137,42 @@ func TestStep_NamesAnUncleanShutdown(t *testing.T) {
 	stop := outcome(3, "stop-2", true)
 	stop.Body.Outcome.Unclean = true
 	if got := renderLines(approved("anna"), intent(1, "stop-2"), stop); !strings.Contains(got[1], "unclean shutdown") {
+		t.Errorf("the history is %q", got)
+	}
+}
+
+func TestRows_FoldOnlyTheUneventfulStepsOfOneRollingRestart(t *testing.T) {
+	var events []record.Event
+	for _, mode := range []cluster.Mode{cluster.ZKMigrating, cluster.KRaft} {
+		var p plan.Plan
+		var steps []record.Event
+		for id := range int32(4) {
+			step := plan.Step{ID: fmt.Sprint("roll-", id), Kind: plan.Roll, Mode: mode, Batch: []int32{id}, Done: []string{gates.ISRAsBefore}}
+			p.Steps = append(p.Steps, step)
+			steps = append(steps, entryAt(0, record.KindStepDone, record.Body{StepDone: &record.StepDone{Step: step.ID, Verdicts: []record.Seen{{Overridden: id == 1 && mode == cluster.KRaft}}}}))
+		}
+		events = append(append(events, entryAt(0, record.KindApproved, record.Body{Approved: &record.Approved{Plan: p}})), steps...)
+	}
+	for i := range events {
+		events[i].Seq = uint64(i + 1)
+	}
+	var got []string
+	for _, row := range Rows(List(events)) {
+		if row.End != Said {
+			got = append(got, fmt.Sprint(row.Text, " ", len(row.Parts)))
+		}
+	}
+	if diff := cmp.Diff([]string{"restarted 4 brokers in migration mode 4", "restarted broker 1 in KRaft mode 0", "restarted 3 brokers in KRaft mode 3"}, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestList_ReportsTheEndOfAnOverriddenStop(t *testing.T) {
+	entry := func(ended bool) record.Event {
+		incident := traffic.Incident{Application: traffic.Application{Kind: traffic.Group, Name: "billing"}, Dismissed: true, Ended: ended}
+		return entryAt(0, record.KindTraffic, record.Body{Traffic: &record.Traffic{Summary: traffic.Summary{Incidents: []traffic.Incident{incident}}}})
+	}
+	if got := renderLines(entry(false), entry(false), entry(true), entry(true)); len(got) != 1 || !strings.HasPrefix(got[0], "3  group billing continued") {
 		t.Errorf("the history is %q", got)
 	}
 }

@@ -1,5 +1,7 @@
 package catalog
 
+import "migrator/internal/phases/plan"
+
 // Title is the heading of a plan. A plan that leads to a phase has that phase's name, so
 // that a phase has one name everywhere.
 func Title(name string) string {
@@ -31,5 +33,13 @@ func Summary(name string) string {
 		Features:        "Raise the feature levels",
 		DynamicQuorum:   "Make the quorum dynamic",
 		Retire:          "Decommission ZooKeeper",
+
+		"drill":          "Fail over the active controller",
+		plan.NodeAdd:     "Add a broker",
+		plan.NodeReplace: "Replace a broker",
+		plan.NodeRemove:  "Remove a broker",
+		plan.NodeRestart: "Restart nodes",
+		plan.NodeRestore: "Restore nodes",
+		plan.NodeAccept:  "Accept edited files",
 	}[name]
 }

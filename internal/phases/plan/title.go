@@ -16,3 +16,14 @@ func (s Step) Title() string {
 	}
 	return strings.Replace(s.Sentence, humanize.Numbers(s.Batch), fmt.Sprintf("%s and %d more", humanize.Numbers(s.Batch[:named]), len(s.Batch)-named), 1)
 }
+
+// Change continues "restart 3 brokers" with what the restart changes.
+func (s Step) Change() string {
+	for _, version := range s.Installs() { // all nodes get the same version
+		return " with Kafka " + version
+	}
+	if s.Mode == "" {
+		return ""
+	}
+	return " in " + s.Mode.Name()
+}

@@ -306,7 +306,7 @@ func (b *Builder) soak(s catalog.Step) error {
 	case d == 0 && at != cluster.DualWrite:
 		return nil
 	case s.Kind == plan.SoakEnd:
-		s.Sentence = fmt.Sprintf("soak for a total of %s; time counts only while all soak gates pass", d)
+		s.Sentence = fmt.Sprintf("soak for a total of %s; time counts only while all soak gates pass", humanize.Span(d))
 	}
 	b.Add(s.Step)
 	return nil

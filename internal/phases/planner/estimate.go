@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -34,9 +35,9 @@ func (b *Builder) estimateMigration(s *plan.Step) {
 	if gap := cost.WithoutController().Round(time.Second); !known {
 		warn(s, "The time without a controller is unknown, because the metadata could not be counted. It can be minutes on a large cluster.")
 	} else if gap >= zksync.Noticeable {
-		s.Expected = new(gap.Seconds())
+		s.Expected, s.StallSeconds = new(gap.Seconds()), gap.Seconds()
 		warn(s, "The brokers have no controller for about %s (%s). Running clients continue, and metadata changes time out. "+
-			"If a broker fails in that time, all clients of the partitions with a replica on it wait until the end.", gap, cost.Basis())
+			"If a broker fails in that time, all clients of the partitions with a replica on it wait until the end.", humanize.Span(gap), cost.Basis())
 	}
 }
 
@@ -45,9 +46,10 @@ func (b *Builder) estimateDrill(s *plan.Step) {
 	pause := cost.Sync().Round(time.Second)
 	if b.In.Plan.To == cluster.Load {
 		pause = cost.FailoverInLoad()
+		s.StallSeconds = pause.Seconds()
 		warn(s, "%s", DescribeLoadDrill(b.In.Migration, b.In.Snapshot))
 	} else if pause >= zksync.Noticeable {
-		warn(s, "Dual write pauses for about %s, while the new active controller syncs all metadata to ZooKeeper.", pause)
+		warn(s, "Dual write pauses for about %s, while the new active controller syncs all metadata to ZooKeeper.", humanize.Span(pause))
 	}
 	if pause >= zksync.Noticeable && len(b.In.Took[s.Kind]) == 0 {
 		s.Expected = new(*s.Expected + pause.Seconds())
@@ -61,7 +63,7 @@ func DescribeLoadDrill(m config.Migration, snap facts.Snapshot) string {
 		return "The brokers have no controller until the next one has synced all metadata to ZooKeeper. That time is unknown, because the metadata could not be counted."
 	}
 	gap := cost.FailoverInLoad().Round(time.Second)
-	text := fmt.Sprintf("The brokers have no controller for about %s, until the next one has synced all metadata to ZooKeeper. Running clients continue unless a broker fails in that time.", gap)
+	text := fmt.Sprintf("The brokers have no controller for about %s, until the next one has synced all metadata to ZooKeeper. Running clients continue unless a broker fails in that time.", humanize.Span(gap))
 	if gap >= m.Drill.MaxUnavailable {
 		text += fmt.Sprintf(" The drill is likely to fail, because drill.max_unavailable is %s: raise it first.", m.Drill.MaxUnavailable)
 	}
@@ -80,13 +82,14 @@ func (b *Builder) estimateRestart(s *plan.Step) {
 	if len(b.In.Took[s.Kind]) == 0 {
 		s.Expected = new(*s.Expected + (b.warmUp() + b.pollDelay()).Seconds())
 	}
-	if !first {
+	if s.RisksAcksOne = restartorder.DelaysLeaderChanges(*s, b.In.Snapshot); !first {
 		return
 	}
 	if delay := restartorder.StopDelay(*s, b.In.Snapshot); delay > 0 {
+		s.StallSeconds = delay.Seconds()
 		warn(s, "At each stop in this rolling restart, every partition with a replica on the broker can be unavailable for about %s, or longer in a batch. "+
 			"Kafka writes each topic to ZooKeeper before it tells the ZooKeeper-mode brokers of the new leaders. "+
-			"Producers with acks=1 can lose the records that a former leader acknowledges until it is told.", delay)
+			"Producers with acks=1 can lose the records that a former leader acknowledges until it is told.", humanize.Span(delay))
 	}
 }
 

@@ -184,7 +184,7 @@ func (b *memberBuilder) join() error {
 	}
 	write := b.action(plan.Write, 2, nil)
 	write.Path, write.Before, write.After = n.Properties, b.member.Found, b.member.File
-	step.ID, step.Sentence, step.Batch, step.Warnings = fmt.Sprint("join-", n.ID), fmt.Sprintf("%s %s in %s mode", verb, n.Name(), mode), []int32{n.ID}, notes
+	step.ID, step.Sentence, step.Batch, step.Warnings = fmt.Sprint("join-", n.ID), fmt.Sprintf("%s %s in %s", verb, n.Name(), mode.Name()), []int32{n.ID}, notes
 	step.Actions = slices.Concat([]plan.Action{b.action(plan.Stop, 0, n.Commands.Stop)}, metas, []plan.Action{write, b.action(plan.Start, 3, n.Commands.Start)})
 	step.Diffs = []plan.Diff{{Node: n.ID, Host: n.Host, Path: n.Properties, Unified: configgen.Diff(n.Properties, found.Content, file), Reasons: []plan.Reason{}, Notes: []string{}}}
 	b.Add(step)

@@ -78,9 +78,9 @@ func (b *Builder) into(step plan.Step) string {
 	}
 	switch {
 	case b.In.Plan.Name == plan.Adoption:
-		return fmt.Sprintf(" in %s mode with its corrected configs", step.Mode)
+		return " in " + step.Mode.Name() + " with its corrected configs"
 	case !b.In.Plan.Journey:
-		return fmt.Sprintf("%s in %s mode", text, step.Mode)
+		return text + " in " + step.Mode.Name()
 	case b.In.Plan.Name == catalog.Protocol:
 		return " with inter.broker.protocol.version " + cluster.Bridge
 	default:
@@ -115,7 +115,7 @@ func (b *Builder) watchClients(s catalog.Step) {
 	m := b.In.Migration
 	pending := slices.ContainsFunc(m.Nodes, func(n config.Node) bool { _, ok := b.install(n, ""); return ok && n.Role == cluster.Broker })
 	if m.WatchClients > 0 && pending {
-		s.Sentence = "set kafka.request.logger to INFO on every broker, and wait until no client has used a request that Kafka 4.x rejects for " + humanize.Duration(m.WatchClients)
+		s.Sentence = "set kafka.request.logger to INFO on every broker, and wait until no client has used a request that Kafka 4.x rejects for " + humanize.Span(m.WatchClients)
 		b.Add(s.Step)
 	}
 }

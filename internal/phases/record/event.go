@@ -193,6 +193,8 @@ type Seen struct {
 	ObservedAt time.Time `json:"observed_at"`
 	// Since is when the gate began to read as it does.
 	Since time.Time `json:"since"`
+	// Overridden is set if the gate passed only because of an override.
+	Overridden bool `json:"overridden,omitempty"`
 }
 
 // Opened begins a step: what it must remember to judge itself later.

@@ -78,13 +78,17 @@ func waitsForDualWrite(step plan.Step) bool {
 // StopDelay is how long each stop in the rolling restart of step leaves partitions unavailable, or 0 if
 // clients would not notice. The delays of a batch add up.
 func StopDelay(step plan.Step, snap facts.Snapshot) time.Duration {
-	if !waitsForDualWrite(step) {
-		return 0
-	}
-	if registered, known := snap.Registered.Get(); known && len(registered) == 0 && step.Mode == cluster.KRaft {
+	if !DelaysLeaderChanges(step, snap) {
 		return 0
 	}
 	return zksync.SlowestStop(snap).Stall
+}
+
+// DelaysLeaderChanges reports whether some brokers learn of the step's new leaders only after dual write.
+func DelaysLeaderChanges(step plan.Step, snap facts.Snapshot) bool {
+	registered, known := snap.Registered.Get()
+	onlyKRaftBrokers := known && len(registered) == 0 && step.Mode == cluster.KRaft
+	return waitsForDualWrite(step) && !onlyKRaftBrokers
 }
 
 func joined(first *plan.Step, others []*plan.Step, with []string) *plan.Step {

@@ -142,7 +142,7 @@ func TestAFileThatAnEarlierStepReplacedIsExpectedAsThatStepLeftIt(t *testing.T) 
 		t.Fatalf("broker 1 is written %d times, want two rolls", len(hashes))
 	}
 	text := Render(in)
-	second := text[strings.LastIndex(text, "restart broker 1 in zk mode"):]
+	second := text[strings.LastIndex(text, "restart broker 1 in ZooKeeper mode"):]
 	if !strings.Contains(second, "sha256sum /etc/kafka/broker-1.properties     # "+hashes[0]) || !strings.Contains(second, "install the whole") {
 		t.Error("the second roll expects another file than the first one wrote")
 	}

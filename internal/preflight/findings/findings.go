@@ -36,6 +36,7 @@ type Row struct {
 	Kind      gates.Kind
 	Title     string // a sentence that is true when the finding is there
 	Why       string // what happens to a migration that goes on in spite of it
+	Subject   string // groups the findings on the dashboard
 	Reference string // where Kafka says so: KIP, KAFKA-nnnnn, a documented precondition
 	// Gate is the gate that watches the same fault later. Preflight shows the
 	// finding, which says more, and not the gate.

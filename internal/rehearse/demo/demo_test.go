@@ -151,7 +151,7 @@ func TestEveryFaultShowsAndIsRepaired(t *testing.T) {
 	want := map[string]string{
 		"crash-broker": "Broker 3 is down", "lag-broker": "roker 3 ", "isolate-broker": "Broker 3 is unreachable", "edit-file": "file of broker 3 was modified",
 		faultBadStart: "exited after it was started", faultRejected: "was restored", "hang-stop": "has not stopped", "crash-controller": "is down", faultQuorum: "no majority",
-		"stop-zookeeper": "ZooKeeper is unreachable", "diverge": "diverged",
+		"stop-zookeeper": "ZooKeeper is unreachable", "diverge": "diverged", "tune-file": "file of broker 3 was modified", "stop-application": "billing has not committed",
 	}
 	for _, f := range faults() {
 		t.Run(f.id, func(t *testing.T) {
@@ -163,6 +163,9 @@ func TestEveryFaultShowsAndIsRepaired(t *testing.T) {
 					if err := c.approveUntil(ctx, reached); err != nil {
 						t.Fatalf("%v: %+v", err, c.machine.Status().Story)
 					}
+				}
+				if f.id == "stop-application" {
+					time.Sleep(time.Minute) // the group becomes steady, in virtual time
 				}
 				approveUntil(func(s status.Status) bool { return s.Step != nil && s.Plan.Name == "hybrid" })
 				inject(t, d, f.id)

@@ -35,9 +35,13 @@ func faults() []fault {
 		{"isolate-broker", "Cut off a host", onBroker("migrator cannot reach the host of broker %d.", func(sim *simcluster.Cluster, id int32) {
 			sim.Hide(simcluster.Unreachable, id, false, untilRepaired)
 		})},
-		{"edit-file", "Edit a properties file", onBroker("The properties file of broker %d was edited.", func(sim *simcluster.Cluster, id int32) {
+		{"tune-file", "Make a harmless edit", onBroker("num.io.threads was added to the properties file of broker %d.", func(sim *simcluster.Cluster, id int32) {
+			sim.EditLine(id, "num.io.threads=16")
+		})},
+		{"edit-file", "Make a dangerous edit", onBroker("zookeeper.set.acl was added to the properties file of broker %d.", func(sim *simcluster.Cluster, id int32) {
 			sim.EditLine(id, "zookeeper.set.acl=false")
 		})},
+		{"stop-application", "Stop an application", stopApplication},
 		{faultBadStart, "Fail the next start", onNextRestart("The next broker that restarts finds its disk full.", func(sim *simcluster.Cluster, id int32) {
 			sim.DieAfterStart(id, math.MaxInt, time.Second, "java.io.IOException: No space left on device")
 		})},
@@ -62,7 +66,7 @@ func onBroker(report string, do func(*simcluster.Cluster, int32)) injector {
 	return func(sim *simcluster.Cluster, s status.Status) (string, error) {
 		for _, n := range slices.Backward(s.Nodes) {
 			healthy := n.Mode != nil && sim.Serves(n.ID) && (n.ISRFull == nil || *n.ISRFull)
-			if n.Role == kafka.Broker && healthy && !n.Idle {
+			if n.Role == kafka.Broker && healthy && !n.Idle && n.Restore == "" {
 				do(sim, n.ID)
 				return fmt.Sprintf(report, n.ID), nil
 			}
@@ -104,6 +108,14 @@ func crashControllers(count int) injector {
 	}
 }
 
+func stopApplication(sim *simcluster.Cluster, s status.Status) (string, error) {
+	if s.Applications == nil || s.Applications.Groups == 0 || len(s.BrokersIn(kafka.ZK)) > 0 {
+		return "", errors.New("this fault needs a completed plan load, and a minute in which migrator learns which applications are steady")
+	}
+	sim.HangApplication(1)
+	return "The group billing has stopped. migrator reports that after a minute without commits.", nil
+}
+
 func diverge(sim *simcluster.Cluster, _ status.Status) (string, error) {
 	if sim.End().State != kafka.StateMigration {
 		return "", errors.New("dual write runs only from the end of load until finalize")
@@ -133,6 +145,7 @@ func (c *cluster) inject(id string) error {
 	defer c.mu.Unlock()
 	if id == repair {
 		c.sim.Heal()
+		c.sim.StartApplication()
 		c.setFindings(nil)
 		c.injected = nil
 		return nil

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -136,4 +137,25 @@ func TestTheEvidencePackArrivesWhole(t *testing.T) {
 	if got, err := os.ReadFile(filepath.Join(dir, "evidence.json")); err != nil || string(got) != "{}" {
 		t.Errorf("%q, %v", got, err)
 	}
+}
+
+func TestWatch_ReportsAFrozenService(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		c := New("http://127.0.0.1:1", config.Secret{})
+		c.http = &http.Client{Transport: frozen{}}
+		begun := time.Now()
+		_ = c.Watch(ctx, "payments", func(status.Status) bool { return false }, func(bool) { cancel() })
+		if waited := time.Since(begun); waited != silence {
+			t.Errorf("reported after %s", waited)
+		}
+	})
+}
+
+type frozen struct{}
+
+func (frozen) RoundTrip(r *http.Request) (*http.Response, error) {
+	<-r.Context().Done()
+	return nil, r.Context().Err()
 }

@@ -19,9 +19,9 @@ import (
 )
 
 const (
-	reconnectFor   = time.Minute      // until a lost service counts as unreachable
-	reconnectEvery = time.Second      //
-	silence        = 40 * time.Second // the service pings every 15 s
+	reconnectFor   = time.Minute     // until a lost service counts as unreachable
+	reconnectEvery = time.Second     //
+	silence        = 5 * time.Second // the service pings every 2 s
 )
 
 // errEnded is a stream that ended without our wish.
@@ -81,20 +81,19 @@ func (c *Client) follow(ctx context.Context, name string, see func(status.Status
 	if name != "" {
 		path += "?name=" + url.QueryEscape(name)
 	}
+	quiet := time.AfterFunc(silence, cancel) // a frozen service or a half-open connection never reports an error
+	defer quiet.Stop()
 	answer, err := c.send(ctx, http.MethodGet, path, nil)
 	if err != nil {
 		return false, false, err
 	}
 	defer answer.Body.Close()
-	quiet := time.AfterFunc(silence, cancel) // a half-open connection says nothing for ever
-	defer quiet.Stop()
-	events := bufio.NewReader(answer.Body)
+	events := bufio.NewReader(timedReader{answer.Body, quiet})
 	for {
 		kind, data, err := readEvent(events)
 		if err != nil {
 			return heard, false, err
 		}
-		quiet.Reset(silence)
 		heard = true
 		if kind != "status" {
 			continue
@@ -107,6 +106,18 @@ func (c *Client) follow(ctx context.Context, name string, see func(status.Status
 			return heard, true, nil
 		}
 	}
+}
+
+// timedReader runs a timer during each read, so that a slow link or a slow caller is not taken for silence.
+type timedReader struct {
+	io.Reader
+	quiet *time.Timer
+}
+
+func (r timedReader) Read(p []byte) (int, error) {
+	r.quiet.Reset(silence)
+	defer r.quiet.Stop()
+	return r.Reader.Read(p)
 }
 
 // readEvent reads one event; its data is a single line.

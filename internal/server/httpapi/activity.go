@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/history/timeline"
+	"migrator/web"
 )
 
 const (
@@ -24,28 +25,29 @@ type activityCache struct {
 type activity struct {
 	seq       uint64
 	notBefore time.Time
-	events    []timeline.Event
+	recent    web.Recent
 }
 
 // recentActivity returns the newest events, oldest first. If the journal cannot be read,
 // the overview must still show the status, so the last known events are returned.
-func (s *Server) recentActivity(shown *status.Status) []timeline.Event {
+func (s *Server) recentActivity(shown *status.Status) web.Recent {
 	c := &s.activity
 	c.mu.Lock()
 	known, ok := c.of[shown.Name]
 	c.mu.Unlock()
 	begun := s.opts.Now()
 	if ok && (known.seq == shown.Seq || begun.Before(known.notBefore)) {
-		return known.events
+		return known.recent
 	}
 	if all, err := s.loadTimeline(shown.Name); err != nil {
 		s.opts.Log.Error("read the recent activity", "cluster", shown.Name, "error", err.Error())
 	} else {
-		known.events = slices.Clone(all[max(len(all)-recentEvents, 0):])
+		rows := timeline.Rows(all)
+		known.recent = web.Recent{Rows: slices.Clone(rows[max(len(rows)-recentEvents, 0):]), Spans: timeline.Spans(all)}
 	}
 	known.seq, known.notBefore = shown.Seq, begun.Add(activityRestFactor*s.opts.Now().Sub(begun))
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.of[shown.Name] = known
-	return known.events
+	return known.recent
 }

@@ -15,7 +15,7 @@ import (
 
 // pingEvery keeps proxies from closing a quiet stream and tells the reader that
 // it is alive.
-const pingEvery = 15 * time.Second
+const pingEvery = 2 * time.Second
 
 // writeLimit is how long a reader may take nothing: a browser that went to sleep
 // or lost its network would hold its connection for hours.

@@ -20,7 +20,7 @@ func (s *Server) manual(c echo.Context) error {
 	if path.Ext(name) != ".md" {
 		return c.Blob(http.StatusOK, http.DetectContentType(content), content)
 	}
-	page, err := web.NewManualPage(content)
+	page, err := web.NewManualPage(name, content)
 	if err != nil {
 		return err
 	}

@@ -78,7 +78,7 @@ func (s *Server) readerOf(c echo.Context, shown *status.Status) reader {
 func (s *Server) drawn(draw renderer, shown *status.Status, r reader, notice *web.Notice) ([]byte, error) {
 	var recent web.Recent
 	if shown != nil {
-		recent.Events = s.recentActivity(shown)
+		recent = s.recentActivity(shown)
 		if m, ok := s.service.Machine(shown.Name); ok {
 			recent.Curves = m.Series()
 		}

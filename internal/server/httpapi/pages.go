@@ -28,8 +28,8 @@ type framed interface{ SetReader(web.Reader) }
 // views maps paths to views. Each form submits the path of its page, so that a rejection is shown
 // on that page.
 func (s *Server) views() map[string]view {
-	return map[string]view{"/checks": s.checksView, "/nodes": s.nodesView, "/node": s.nodeView, "/plan": s.planView, "/journal": s.journalView, "/back": s.revertView, "/leave": s.finalizeView, "/drill": s.drillView,
-		"/change": s.nodePlanView, "/preflight": s.preflightView, "/report": s.reportView}
+	return map[string]view{"/checks": s.checksView, "/nodes": s.nodesView, "/node": s.nodeView, "/plan": s.planView, "/journal": s.journalView, "/back": s.revertView, "/leave": s.planView, "/drill": s.drillView,
+		"/change": s.nodePlanView, "/preflight": s.checksView, "/report": s.reportView}
 }
 
 func (s *Server) still(v view) echo.HandlerFunc {
@@ -81,14 +81,8 @@ func pagePath(c echo.Context) string {
 	return c.Path()
 }
 
-func (s *Server) checksView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	page := web.NewChecksPage(m.Status(), n, s.opts.Now())
-	return "checks-page", &page, nil
-}
-
-func (s *Server) preflightView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	page := web.NewPreflightPage(m.Status(), m.Facts().Preflight, n, s.opts.Now())
-	return "preflight-page", &page, nil
+func (s *Server) checksView(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+	return "checks-page", new(web.NewChecksPage(m.Status(), pagePath(c), m.Facts().Preflight, n, s.opts.Now())), nil
 }
 
 func (s *Server) reportView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
@@ -101,14 +95,8 @@ func (s *Server) reportView(_ echo.Context, m Machine, n *web.Notice) (string, f
 	return "report-page", &page, err
 }
 
-func (s *Server) planView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	page := web.NewPlanPage(m.Status(), n, s.opts.Now())
-	return "plan-page", &page, nil
-}
-
-func (s *Server) finalizeView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	page := web.NewFinalizePage(m.Status(), n, s.opts.Now())
-	return "leave-page", &page, nil
+func (s *Server) planView(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+	return "plan-page", new(web.NewPlanPage(m.Status(), pagePath(c), n, s.opts.Now())), nil
 }
 
 func (s *Server) drillView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
@@ -117,7 +105,10 @@ func (s *Server) drillView(_ echo.Context, m Machine, n *web.Notice) (string, fr
 }
 
 func (s *Server) nodesView(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	return "nodes-page", new(web.NewNodesPage(m.Status(), c.QueryParam("show"), c.QueryParam("sort"), pageNumber(c), n, s.opts.Now())), nil
+	st := m.Status()
+	page := web.NewNodesPage(st, pagePath(c), c.QueryParam("show"), c.QueryParam("sort"), pageNumber(c), n, s.opts.Now())
+	page.AddDiagnosis(st, s.service.RecentDiagnosis, s.opts.Now())
+	return "nodes-page", &page, nil
 }
 
 func (s *Server) journalView(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
@@ -169,8 +160,8 @@ func (s *Server) revertView(c echo.Context, m Machine, n *web.Notice) (string, f
 		return "", nil, err
 	}
 	page := web.NewRevertPage(m.Status(), found.To, found.Plan, found.Why, n, s.opts.Now())
-	page.CanPause = page.CanPause && permissionsOf(c, nil).Command == ""
-	return "back-page", &page, nil
+	page.Revert.CanPause = page.Revert.CanPause && permissionsOf(c, nil).Command == ""
+	return "plan-page", &page, nil
 }
 
 func (s *Server) nodePlanView(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
@@ -181,7 +172,7 @@ func (s *Server) nodePlanView(c echo.Context, m Machine, n *web.Notice) (string,
 	command.Node, command.Nodes = cluster.ParseNodes(c.FormValue("node"))
 	p, why := s.preview(c, m, command)
 	page := web.NewNodePlanPage(m.Status(), command.Kind, c.FormValue("node"), p, why, n, s.opts.Now())
-	return "change-page", &page, nil
+	return "plan-page", &page, nil
 }
 
 // loadTimeline converts a migration's journal into timeline events.

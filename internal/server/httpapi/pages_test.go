@@ -64,7 +64,7 @@ func TestForm_RejectionIsShownOnItsPage(t *testing.T) {
 	m.do = fakeRevert
 	s := newServer(t, m, nil)
 	code, _, body := submit(s, "revert", url.Values{"page": {"/back"}, "to": {"load"}, "digest": {"old"}, "confirm": {"payments"}})
-	for _, part := range []string{"read it again", "<h1>Revert to ", `name="to" value="load"`, `name="digest" value="5d1c"`} {
+	for _, part := range []string{"read it again", "payments: Revert</title>", `name="to" value="load"`, `name="digest" value="5d1c"`} {
 		if code != http.StatusConflict || !strings.Contains(body, part) {
 			t.Errorf("HTTP %d without %q:\n%s", code, part, body)
 		}

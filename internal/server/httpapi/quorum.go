@@ -4,8 +4,6 @@ import (
 	"net/http"
 	"time"
 
-	"migrator/web"
-
 	"github.com/labstack/echo/v4"
 )
 
@@ -20,11 +18,4 @@ func (s *Server) diagnose(c echo.Context) error {
 		return unknownName(c.Param("name"))
 	}
 	return c.JSON(http.StatusOK, result)
-}
-
-func (s *Server) quorumView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	st := m.Status()
-	page := web.NewQuorumPage(st, n, s.opts.Now())
-	page.AddDiagnosis(st, s.service.RecentDiagnosis, s.opts.Now())
-	return "quorum-page", &page, nil
 }

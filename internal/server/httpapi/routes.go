@@ -50,11 +50,12 @@ func (s *Server) routes() *echo.Echo {
 	get("/readiness", s.readinessPage)
 	e.POST("/compare/:name", requireOperator(s.still(s.compare)))
 	get("/fragment", s.fragment)
-	get("/proof", s.still(s.proof)) // no form stands on it
+	get("/timeline", s.still(s.timeline)) // it has no form
+	get("/proof", s.still(s.timeline))
 	for path, v := range s.views() {
 		get(path, s.still(v))
 	}
-	get("/quorum", s.orKRaftCluster(s.still(s.quorumView)))
+	get("/quorum", s.orKRaftCluster(s.still(s.nodesView)))
 	static := http.StripPrefix("/static/", http.FileServerFS(web.Static()))
 	get(web.ReportStylesheet, reportStyle)
 	get("/static/:file", echo.WrapHandler(static))
@@ -85,6 +86,7 @@ func (s *Server) operations() []operation {
 		{http.MethodGet, one + "/facts", "get the latest complete observation of the cluster", s.facts, nameParams{}, map[string]any{}, "", "getFacts", nil},
 		{http.MethodGet, one + "/back", "preview a revert without starting it", s.revertPlan, revertQuery{}, revertResponse{}, "", "getRevertPlan", []int{304, 400}},
 		{http.MethodGet, one + "/series", "get the time series for the charts", s.series, nameParams{}, curves{}, "", "getSeries", []int{304}},
+		{http.MethodGet, one + "/applications", "list the watched consumer groups and topics", s.applications, nameParams{}, applications{}, "", "listApplications", []int{304}},
 		{http.MethodGet, one + "/nodes/:id/log", "get the latest lines of a node's server logs", s.log, logQuery{}, logTail{}, "", "getNodeLog", []int{304, 400, 422, 503}},
 		{http.MethodGet, one + "/quorum", "check the controller quorum now, as `migrator quorum status` does", s.diagnose, nameParams{}, diagnosis.Result{}, "", "getQuorum", nil},
 		{http.MethodGet, one + "/report", "download the report as one HTML file", s.reportFile, nameParams{}, nil, "text/html", "getReport", nil},

@@ -20,8 +20,8 @@ func (s *Server) series(c echo.Context) error {
 	return answer(c, curves{name, m.Series()})
 }
 
-// proof is the view that charts the soak's time series. It has no form, so it never shows a notice.
-func (s *Server) proof(c echo.Context, m Machine, _ *web.Notice) (string, framed, error) {
+// timeline is the view that charts the time series. It has no form, so it never shows a notice.
+func (s *Server) timeline(c echo.Context, m Machine, _ *web.Notice) (string, framed, error) {
 	timeRange, err := web.ParseTimeRange(c.QueryParams())
 	if err != nil {
 		return "", nil, usage("%v", err)
@@ -29,7 +29,7 @@ func (s *Server) proof(c echo.Context, m Machine, _ *web.Notice) (string, framed
 	st := m.Status()
 	events, err := s.loadTimeline(st.Name)
 	if err != nil { // the charts do not depend on the journal, and the status reports its failure
-		s.opts.Log.Debug("read the events of the soak", "cluster", st.Name, "error", err.Error())
+		s.opts.Log.Debug("read the events of the timeline", "cluster", st.Name, "error", err.Error())
 	}
-	return "proof", new(web.NewProof(st, m.Series(), events, timeRange, s.opts.Now())), nil
+	return "timeline-page", new(web.NewTimelinePage(st, c.Path(), m.Series(), events, timeRange, s.opts.Now())), nil
 }

@@ -40,7 +40,7 @@ func TestSoakPage_SelectsMigration(t *testing.T) {
 		want string
 	}{
 		"/proof?name=payments": {http.StatusOK, "Maximum 812 ms"},
-		"/proof":               {http.StatusOK, "<h1>Soak and drills</h1>"}, // defaults to the first migration, like every page
+		"/proof":               {http.StatusOK, "<h1>Timeline</h1>"}, // defaults to the first migration, like every page
 		"/proof?name=nobody":   {http.StatusNotFound, "nobody"},
 	} {
 		if w := get(newServer(t, waiting(), nil), path); w.Code != row.code || !strings.Contains(w.Body.String(), row.want) {

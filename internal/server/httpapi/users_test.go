@@ -91,7 +91,7 @@ func TestFinalizePage_RequiresApprover(t *testing.T) {
 	m := waiting()
 	m.now.Plan.Phase = cluster.Finalize
 	s := newServer(t, m, users)
-	const button = `class="danger">Finalize`
+	const button = `class="danger" data-later`
 	if body := getPageAs(s, "/leave", tokens[config.Operator]); strings.Contains(body, button) || !strings.Contains(body, "requires the role approver") {
 		t.Errorf("the operator's page:\n%s", body)
 	}

@@ -5,11 +5,15 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 )
 
 // Line is one row.
 type Line struct{ Label, Text string }
+
+// CommandLabel marks a line that is meant to be pasted.
+const CommandLabel = "Command"
 
 // Lines leaves out the rows that have no text.
 func Lines(s status.Status) (out []Line) {
@@ -59,7 +63,7 @@ func actionLines(s status.Status) (out []Line) {
 		if commands[0].Host != "" {
 			out = append(out, Line{"On host", commands[0].Host})
 		}
-		out, commands = append(out, Line{"Command", commands[0].CLI}), commands[1:]
+		out, commands = append(out, Line{CommandLabel, commands[0].CLI}), commands[1:]
 	}
 	for i, r := range actions {
 		label := "Action"
@@ -86,7 +90,7 @@ func Progress(s status.Status) string {
 		out += fmt.Sprintf(", %d of %d %s done", p.Done, p.Of, p.Unit)
 	}
 	if s.Story.SecondsLeft != nil && s.Story.Problem == "" {
-		out += ", about " + status.Lasting(*s.Story.SecondsLeft) + " left"
+		out += ", about " + humanize.Span(status.Seconds(*s.Story.SecondsLeft)) + " left"
 	}
 	return out
 }

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 )
 
@@ -22,7 +24,7 @@ func rollOf(t *testing.T, n int32, everyStep bool, change func(id int32, s *plan
 		p.Steps = append(p.Steps, s)
 	}
 	var out strings.Builder
-	if err := printPlan(&out, "payments", status.Planned(p, true), everyStep); err != nil {
+	if err := printPlan(&out, "payments", summarized(p), everyStep); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()
@@ -42,18 +44,16 @@ func TestPlan_GroupsOnlyWhatIsIdentical(t *testing.T) {
 		everyStep bool
 		want      map[string]int
 	}{
-		"all alike":  {unchanged, false, map[string]int{"+process.roles": 1, "2-5. same as step 1, in this order, for nodes 2, 3, 4, 5\n": 1, "OUTLIER": 0}},
-		"with --all": {unchanged, true, map[string]int{"+process.roles": 5, "same as": 0}},
+		"all alike":  {unchanged, false, map[string]int{"+ process.roles": 1, "1-5. Restart 5 brokers, one at a time": 1, "Warning": 0, "kafka@": 0, "gates before": 0}},
+		"with --all": {unchanged, true, map[string]int{"+process.roles": 5, "stop kafka@4": 1}},
 		"one more line": {on(3, func(s *plan.Step) { s.Diffs[0].Unified += "+log.retention.ms=-1\n" }), false,
-			map[string]int{"review the diffs of node 3,": 2, "only here: +log.retention.ms=-1": 1, "not here": 0, "4-5. same as step 1": 1}},
+			map[string]int{"Warning: Review the diff of broker 3,": 1, "only here: +log.retention.ms=-1": 1, "not here": 0}},
 		"the first node is the outlier": {on(1, func(s *plan.Step) { s.Diffs[0].Unified = "+node.id=1\n" }), false,
-			map[string]int{"review the diffs of node 1,": 2, "not here: +process.roles=broker": 1, "3-5. same as step 2": 1}},
+			map[string]int{"Warning: Review the diff of broker 1,": 1, "not here: +process.roles=broker": 1}},
 		"values that equal the IDs": {func(id int32, s *plan.Step) { s.Diffs[0].Unified += fmt.Sprintf("+min.insync.replicas=%d\n", id) }, false,
-			map[string]int{"+min.insync.replicas": 5, "same ": 0}},
-		"another command": {on(4, func(s *plan.Step) { s.Actions[0].Argv = []string{"pkill", "java"} }), false,
-			map[string]int{"pkill java": 1, "same change as node 1": 1, "2-3. same as step 1": 1}},
-		"a warning":            {on(2, func(s *plan.Step) { s.Warnings = []string{"edited"} }), false, map[string]int{"WARNING: edited": 1, "3-5. same as step 1": 1}},
-		"an offline partition": {on(5, func(s *plan.Step) { s.Impact = []string{"scratch-0"} }), false, map[string]int{"scratch-0": 1, "2-4. same as step 1": 1}},
+			map[string]int{"+ min.insync.replicas": 5}},
+		"a warning":            {on(2, func(s *plan.Step) { s.Warnings = []string{"edited"} }), false, map[string]int{"Warning: edited": 1}},
+		"an offline partition": {on(5, func(s *plan.Step) { s.Impact = []string{"scratch-0"} }), false, map[string]int{"Unavailable while their broker restarts: scratch-0.": 1}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := rollOf(t, 5, tt.everyStep, tt.change)
@@ -70,5 +70,22 @@ func TestPlan_OfAThousandIdenticalBrokersHasAsManyLinesAsOfThree(t *testing.T) {
 	lines := func(n int32) int { return strings.Count(rollOf(t, n, false, func(int32, *plan.Step) {}), "\n") }
 	if few, many := lines(3), lines(1000); few != many {
 		t.Errorf("%d lines for 3 brokers, %d for 1,000", few, many)
+	}
+}
+
+func summarized(p plan.Plan) *status.Plan {
+	shown := status.Planned(p, true)
+	status.Status{}.Summarize(shown, time.Now())
+	return shown
+}
+
+// A roll by racks begins with a single broker.
+func TestPlan_SaysWhenBrokersRestartTogether(t *testing.T) {
+	var p plan.Plan
+	for _, batch := range [][]int32{{1}, {2, 3}, {4, 5}, {6}, {7}} {
+		p.Steps = append(p.Steps, plan.Step{Kind: plan.Roll, Mode: cluster.KRaft, Batch: batch})
+	}
+	if got := summarized(p).Summary.Rows[0].Items[0].Text; got != "Restart 7 brokers in KRaft mode, in 5 batches." {
+		t.Error(got)
 	}
 }
