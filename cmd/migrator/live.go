@@ -108,21 +108,25 @@ type (
 // liveModel is the state of the block.
 type liveModel struct {
 	status        *status.Status
-	waits         []float64 // the canary's, in seconds, one for each poll
+	waits         []float64 // the canary's, in seconds
+	sampled       time.Time
 	hint          string
 	color, lost   bool
 	width, height int
 }
 
-const sparklinePoints = 16
+const (
+	sparklinePoints = 16
+	sparklineStep   = 3 * time.Second // shorter than the time for which a status reports a wait
+)
 
 func (m liveModel) Init() tea.Cmd { return nil }
 
 func (m liveModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case status.Status:
-		if m.status = &msg; msg.ProduceWait != nil {
-			m.waits = append(slices.Clone(m.waits[max(len(m.waits)-sparklinePoints+1, 0):]), *msg.ProduceWait)
+		if m.status = &msg; msg.ProduceWait != nil && time.Since(m.sampled) >= sparklineStep {
+			m.waits, m.sampled = append(slices.Clone(m.waits[max(len(m.waits)-sparklinePoints+1, 0):]), *msg.ProduceWait), time.Now()
 		}
 	case lostMsg:
 		m.lost = bool(msg)
@@ -135,7 +139,13 @@ func (m liveModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return m, nil
 }
 
-func (m liveModel) View() tea.View { return tea.NewView(m.block(time.Now())) }
+// View parks the cursor on the block's empty first line. A terminal that rewraps the block after a
+// resize leaves it there, so the next frame replaces the whole block, and the echo of Ctrl-C hits no text.
+func (m liveModel) View() tea.View {
+	view := tea.NewView(m.block(time.Now()))
+	view.Cursor = tea.NewCursor(0, 0)
+	return view
+}
 
 // rehearsalView is nil with --verbose, whose log would break the block.
 func rehearsalView(out io.Writer, verbose bool) rehearse.OpenView {

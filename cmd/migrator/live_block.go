@@ -15,13 +15,19 @@ import (
 	"migrator/web"
 )
 
-// block draws the dashboard's overview as text. It leaves out the racks if they do not fit.
+// block draws the dashboard's overview as text, the most important lines first. It leaves out the
+// racks if they do not fit, and then the last lines.
 func (m liveModel) block(now time.Time) string {
 	out := &screen{color: m.color, width: m.width}
 	if m.status == nil {
 		return ""
 	}
 	overview := web.NewView(m.status, web.Recent{}, nil, now).M
+	if out.printf("\n"); m.lost { // old figures would look healthy
+		out.paragraph(alarm, serviceLost)
+		out.hang(faint, "Last status: ", span{plain, overview.Story.Headline})
+		return out.take()
+	}
 	m.writeState(out, overview, now)
 	top := out.take()
 	writeRacks(out, overview.Racks)
@@ -31,12 +37,18 @@ func (m liveModel) block(now time.Time) string {
 	if strings.Count(top+racks+bottom, "\n") >= m.height {
 		racks = ""
 	}
-	return top + racks + bottom
+	lines := strings.Split(ansi.Hardwrap(top+racks+bottom, m.width, true), "\n")
+	if room := max(m.height, minHeight); len(lines) > room {
+		lines = append(lines[:room-2], "… more: migrator status", "")
+	}
+	return strings.Join(lines, "\n")
 }
+
+const minHeight = 4
 
 // marks have a shape for each state, because the terminal may have no color.
 var marks = map[string]span{
-	"done": {green, "✓"}, "pass": {green, "✓"}, "here": {blue, "◐"}, "running": {blue, "◐"}, "restarting": {blue, "◐"},
+	"done": {green, "✓"}, "pass": {green, "✓"}, "here": {blue, "◐"}, "running": {blue, "◐"}, "restarting": {blue, "↻"},
 	"mode-kraft": {green, "●"}, "mode-zk-migrating": {violet, "○"}, "mode-zk": {plain, "□"}, "edited": {yellow, "✎"},
 	"failed": {alarm, "✗"}, "fail": {alarm, "✗"}, "dead": {alarm, "✗"}, "behind": {notice, "!"}, "warning": {notice, "!"}, "unknown": {notice, "?"},
 }
@@ -49,17 +61,13 @@ func (m liveModel) writeState(out *screen, v *web.Migration, now time.Time) {
 		mark := markOf(stop.Mark)
 		phases = append(phases, span{mark.as, mark.text + " " + stop.Name})
 	}
-	out.printf("\n")
-	out.hang(bold, v.Name+"  ", phases...)
-	if m.lost {
-		out.paragraph(alarm, serviceLost)
-	}
 	label, _ := v.Label()
 	out.hang(stateStyle(label), label+"  ", span{plain, v.Story.Headline})
-	if v.Story.Problem != "" || v.Story.State == status.StoryYourTurn {
-		lines := summary.Lines(v.Status)
-		writeSummaryLines(out, lines[:min(len(lines), maxAdviceLines)])
-	}
+	needsAdvice := v.Story.Problem != "" || v.Story.State == status.StoryYourTurn
+	writeSummaryLines(out, slices.DeleteFunc(summary.Lines(v.Status), func(l summary.Line) bool {
+		return l.Kind == summary.Background || l.Kind == summary.Advice && !needsAdvice
+	}))
+	out.hang(bold, v.Name+"  ", phases...)
 	if p := v.Story.Progress; p != nil {
 		barWidth := min(m.width/4, 30)
 		done, text := barWidth*p.Done/max(p.Of, 1), fmt.Sprintf("%d of %d %s", p.Done, p.Of, p.Unit)
@@ -73,16 +81,14 @@ func (m liveModel) writeState(out *screen, v *web.Migration, now time.Time) {
 	out.printf("\n")
 }
 
-// maxAdviceLines reach the first action and its command. `migrator status` has the rest.
-const maxAdviceLines = 4
-
 func rowLabel(text string) string { return fmt.Sprintf("%-11s ", text) }
 
 func writeRacks(out *screen, racks []web.Rack) {
 	for _, rack := range racks {
 		var tiles []span
 		for _, tile := range rack.Tiles {
-			tiles = append(tiles, markOf(tile.State))
+			mark := markOf(tile.State)
+			tiles = append(tiles, span{mark.as, cmp.Or(tile.Mark, mark.text)})
 		}
 		out.hang(plain, rowLabel(cmp.Or(rack.Name, "Brokers")), append(tiles, countSpans(rack.Folded)...)...)
 	}

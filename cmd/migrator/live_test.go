@@ -77,3 +77,12 @@ func readUntilNull(t *testing.T, r *bufio.Reader) string {
 	}
 	return text
 }
+
+func TestLiveBlock_KeepsTheHeadlineOnATinyTerminal(t *testing.T) {
+	s := rollingStatus(60)
+	s.Overrides = []status.Override{{Gate: "isr-full"}}
+	block := liveModel{status: &s, width: 60, height: 6}.block(time.Now())
+	if strings.Count(block, "\n") >= 6 || !strings.Contains(block, "Restarting broker 23") || !strings.Contains(block, "isr-full") || !strings.Contains(block, "more: migrator status") {
+		t.Error(block)
+	}
+}

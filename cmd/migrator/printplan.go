@@ -41,7 +41,7 @@ func presentPlan(cmd *cobra.Command, name string, p *status.Plan) error {
 	fmt.Fprint(out, details)
 	rest, room := slices.Collect(strings.Lines(warnings+summary)), height-promptRows
 	last := min(strings.Count(summary, "\n"), room)
-	for paged := isTerminal(cmd.InOrStdin()) && room > 0; paged && len(rest) > room; {
+	for paged := isTerminal(cmd.InOrStdin()) && room > 0 && !p.Running; paged && len(rest) > room; {
 		shown := min(len(rest)-last, room)
 		fmt.Fprint(out, strings.Join(rest[:shown], ""))
 		if err := promptLine(cmd, "Press Enter to read on:", func(string) bool { return true }); err != nil {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"html"
 	"io"
 	"regexp"
@@ -124,4 +125,21 @@ func TestSummary_WarningsThatDoNotFitGetTheirOwnScreen(t *testing.T) {
 			t.Errorf("%s is on none of the screens %q", warning, screens)
 		}
 	}
+}
+
+func TestSummary_NamesALostBrokerAtEveryApproval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := simulate(t, simcluster.Options{Brokers: 4})
+		offers := func(name string) func(status.Status) bool {
+			return func(s status.Status) bool { return s.RunStatus == status.NeedsApproval && s.Plan.Name == name }
+		}
+		w.approveUntil(offers("dual-write"))
+		w.loseBroker(4)
+		for _, name := range []string{"dual-write", "finalize"} {
+			w.approveUntil(offers(name))
+			if text := fmt.Sprint(w.status().Plan.Summary); !strings.Contains(text, "Broker 4 is down and accepted as lost") || strings.Contains(text, "Ready because") {
+				t.Errorf("%s: %s", name, text)
+			}
+		}
+	})
 }

@@ -142,7 +142,8 @@ func Build(in Input) Status {
 	if in.State.Phase == cluster.Load && phases.MayDrill(in.State, in.Snapshot) {
 		s.LoadDrill = planner.DescribeLoadDrill(in.Config, in.Snapshot)
 	}
-	s.Reminders, s.Unapplied = slices.Concat(in.Unapplied, overriddenStops(&in), pendingRestarts(&in, s.Nodes), absentBrokers(&in), leftovers(&in), afterAReboot(in)), in.Unapplied
+	s.Unresolved = slices.Concat(overriddenStops(&in), lostBrokers(s.Nodes))
+	s.Reminders, s.Unapplied = slices.Concat(in.Unapplied, s.Unresolved, pendingRestarts(&in, s.Nodes), absentBrokers(&in), leftovers(&in), afterAReboot(in)), in.Unapplied
 	s.Detail = detailOf(in, s)
 	s.Headline, s.Next = s.Story.Headline, strings.Join(append([]string{Instruction(s.Story.ToDo, s.Story.Act)}, s.Reminders...), "; ")
 	for i, g := range s.Gates {

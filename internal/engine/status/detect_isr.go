@@ -60,7 +60,9 @@ func describeLagging(in Input) Problem {
 		Cause: humanize.Count(short, "under-replicated partition", "under-replicated partitions"), Action: "No action is needed yet. Replicas catch up automatically, and migrator reports it if they take more than a minute."}
 	backlog, shrinking := describeCatchUp(in)
 	c.Cause += backlog
-	overdue := (waited > minSlowDuration || anyGate(held, gates.Overdue)) && !shrinking && !stillLoading(&in) && !delayedBySync(&in) || in.State.Blocked != nil && in.State.Blocked.TimedOut()
+	// After an override, another gate begins to wait for the same replicas.
+	overridden := slices.ContainsFunc(in.State.Accepted, func(a gates.Acceptance) bool { return gates.ProfileOf(a.Gate).Has(gates.AboutISR) })
+	overdue := (waited > minSlowDuration || overridden || anyGate(held, gates.Overdue)) && !shrinking && !stillLoading(&in) && !delayedBySync(&in) || in.State.Blocked != nil && in.State.Blocked.TimedOut()
 	if len(held) == 0 {
 		c.Headline, c.causeID = outOfISR, ""
 	}

@@ -94,6 +94,8 @@ type Status struct {
 	ObservedAt    *time.Time         `json:"observed_at"`
 	Seq           uint64             `json:"seq"` // last journal entry
 
+	// Unresolved are the reminders of faults that an operator has accepted, and that have not ended.
+	Unresolved []string `json:"unresolved,omitempty"`
 	// QuorumUnused is set while the brokers do not depend on the KRaft controllers.
 	QuorumUnused bool `json:"quorum_unused,omitempty"`
 	// Windows are the change windows in effect, or nil.

@@ -48,13 +48,14 @@ func (s Status) concerns(p *Plan, now time.Time) (out []string) {
 	for _, o := range s.Overrides {
 		out = append(out, o.String())
 	}
-	if !p.Final() {
-		return out
+	reminders, incidents := s.Unresolved, []string(nil)
+	if p.Final() {
+		reminders, incidents = s.Reminders, s.RecentIncidents(now)
 	}
-	for _, reminder := range s.Reminders {
+	for _, reminder := range reminders {
 		out = append(out, humanize.Sentence(reminder))
 	}
-	for _, incident := range s.RecentIncidents(now) {
+	for _, incident := range incidents {
 		out = append(out, "Recent incident: "+incident)
 	}
 	return out
@@ -88,8 +89,8 @@ func (s Status) readinessFor(p *Plan) SummaryRow {
 		stopped := traffic.Count(a.Unresolved(), traffic.Group) + traffic.Count(a.Unresolved(), traffic.Topic)
 		add(stopped == 0, "%d of %d applications work.", a.Groups+a.Topics-stopped, a.Groups+a.Topics)
 	}
-	if len(s.Problems) > 0 {
-		add(false, "The cluster has a problem: see the warnings.")
+	if len(s.Problems)+len(s.Unresolved) > 0 {
+		add(false, "The cluster has a fault: see the warnings.")
 	}
 	if slices.ContainsFunc(row.Items, func(item SummaryItem) bool { return item.Tone != "pass" }) {
 		row.Label = "Readiness"

@@ -10,7 +10,22 @@ import (
 )
 
 // Line is one row.
-type Line struct{ Label, Text string }
+type Line struct {
+	Label, Text string
+	Kind        Kind
+}
+
+// Kind tells a view with little room which rows it needs.
+type Kind int
+
+const (
+	// Advice explains the headline, and says what to do.
+	Advice Kind = iota
+	// Concern is a further problem, an override or a reminder.
+	Concern
+	// Background is everything else.
+	Background
+)
 
 // CommandLabel marks a line that is meant to be pasted.
 const CommandLabel = "Command"
@@ -18,38 +33,38 @@ const CommandLabel = "Command"
 // Lines leaves out the rows that have no text.
 func Lines(s status.Status) (out []Line) {
 	t := s.Story
-	line := func(label, text string) {
+	line := func(kind Kind, label, text string) {
 		if text != "" {
-			out = append(out, Line{label, text})
+			out = append(out, Line{label, text, kind})
 		}
 	}
-	line("Reason", t.Why)
+	line(Advice, "Reason", t.Why)
 	for _, p := range s.OtherProblems() {
 		if p.Severity != status.SeverityNone && !p.Recovering {
 			p.Headline = string(p.Severity) + ": " + p.Headline
 		}
-		line("Also", p.Headline)
+		line(Concern, "Also", p.Headline)
 	}
 	for _, p := range s.Problems {
 		for _, changed := range p.Diff {
-			line("Changed", changed)
+			line(Advice, "Changed", changed)
 		}
 	}
 	out = append(out, actionLines(s)...)
 	for _, p := range s.Problems {
-		if link := (Line{"Manual", "docs/" + p.Manual}); p.Manual != "" && !p.Recovering && !slices.Contains(out, link) {
+		if link := (Line{"Manual", "docs/" + p.Manual, Background}); p.Manual != "" && !p.Recovering && !slices.Contains(out, link) {
 			out = append(out, link)
 		}
 	}
-	line("Armed", s.Armed)
+	line(Background, "Armed", s.Armed)
 	for _, o := range s.Overrides {
-		line("Override", o.Gate+" "+o.Scope())
+		line(Concern, "Override", o.Gate+" "+o.Scope())
 	}
 	for _, reminder := range s.Reminders {
-		line("Reminder", reminder)
+		line(Concern, "Reminder", reminder)
 	}
-	line("Progress", Progress(s))
-	line("Revert", Revert(s.Revert))
+	line(Background, "Progress", Progress(s))
+	line(Background, "Revert", Revert(s.Revert))
 	return out
 }
 
@@ -57,20 +72,20 @@ func Lines(s status.Status) (out []Line) {
 func actionLines(s status.Status) (out []Line) {
 	actions, commands := s.Actions(), s.Commands()
 	if len(actions) == 0 {
-		return []Line{{"Action", "none"}}
+		return []Line{{"Action", "none", Advice}}
 	}
 	nextCommand := func() {
 		if commands[0].Host != "" {
-			out = append(out, Line{"On host", commands[0].Host})
+			out = append(out, Line{"On host", commands[0].Host, Advice})
 		}
-		out, commands = append(out, Line{CommandLabel, commands[0].CLI}), commands[1:]
+		out, commands = append(out, Line{CommandLabel, commands[0].CLI, Advice}), commands[1:]
 	}
 	for i, r := range actions {
 		label := "Action"
 		if len(actions) > 1 {
 			label = fmt.Sprint("Action ", i+1)
 		}
-		if out = append(out, Line{label, r.Action}); r.Command != nil && slices.Index(commands, *r.Command) == 0 {
+		if out = append(out, Line{label, r.Action, Advice}); r.Command != nil && slices.Index(commands, *r.Command) == 0 {
 			nextCommand()
 		}
 	}
@@ -78,7 +93,7 @@ func actionLines(s status.Status) (out []Line) {
 		nextCommand()
 	}
 	if skip := s.Story.Skip; skip != nil {
-		out = append(out, Line{map[string]string{"skip": "To skip", "abandon": "Or"}[skip.Verb], skip.CLI})
+		out = append(out, Line{map[string]string{"skip": "To skip", "abandon": "Or"}[skip.Verb], skip.CLI, Advice})
 	}
 	return out
 }
