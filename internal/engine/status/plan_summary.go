@@ -98,7 +98,7 @@ func (s Status) durationOf(p *Plan, now time.Time) []SummaryItem {
 	}
 	out := []SummaryItem{statement("%s.", text)}
 	switch {
-	case p.Running && s.ETASeconds != nil:
+	case p.Running && s.ETASeconds != nil && s.Story.State == StoryWorking && s.Story.Problem == "":
 		return append(out, statement("It ends at about %s.", EndTime(now, *s.ETASeconds)))
 	case p.Hold != nil && p.Timing == "":
 		return append(out, statement("An approval only schedules it, because %s.", p.Hold.Why))
