@@ -75,8 +75,8 @@ func (v *liveView) Show(s status.Status) {
 	for _, e := range timeline.List(v.journal) {
 		key := eventKey{e.Seq, e.Text}
 		if v.printed[key] = true; before != nil && !before[key] && e.End != timeline.Running {
-			mark := eventMarks[e.End]
-			out.hang(faint, e.At.UTC().Format("15:04:05 "), mark, span{plain, eventText(e)})
+			ended := entries[len(entries)-1].Time // a step's event has the time of its start
+			out.hang(faint, ended.UTC().Format("15:04:05 "), eventMarks[e.End], span{plain, eventText(e)})
 		}
 	}
 	_, _ = io.WriteString(v, out.take())
