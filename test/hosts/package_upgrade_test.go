@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/buildinfo"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
 	"migrator/test/testcmd"
 )
 
@@ -75,6 +76,25 @@ func TestDeb_UpgradesAServiceInTheMiddleOfASoak(t *testing.T) {
 	m.finish(t, func(s status.Status) {
 		if s.Soak != nil && s.Soak.ElapsedSeconds < before.Soak.ElapsedSeconds {
 			t.Fatalf("the soak lost time: %+v", *s.Soak)
+		}
+	})
+}
+
+// Release 1.1 restarts the brokers of load while a placeholder topic holds the takeover.
+func TestDeb_UpgradesAServiceWhileTheTakeoverIsOnHold(t *testing.T) {
+	m := startRelease(t, "1c683936", "10s")
+	before := m.drive(20*time.Minute, func(s status.Status) bool {
+		return s.Plan != nil && s.Plan.Name == string(cluster.Load) && s.Step != nil && s.Step.StoppedNode()
+	})
+	if hold := before.Plan.Steps[0]; hold.Kind != plan.Hold || hold.State != "done" {
+		t.Fatalf("the takeover is not on hold: %+v", hold)
+	}
+	if after := m.upgrade(t, before.Plan); after.Metadata.State == status.DualWriting {
+		t.Fatalf("the takeover preceded the upgrade: %s", after.Headline)
+	}
+	m.finish(t, func(s status.Status) {
+		if s.RunStatus == status.NeedsApproval && s.Plan.Name == string(cluster.Load) {
+			t.Fatalf("load needs another approval: %s", s.Headline)
 		}
 	})
 }

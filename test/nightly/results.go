@@ -118,7 +118,7 @@ func publish(root string, states []state) error {
 	results := map[string]result{}
 	var missing []string
 	for _, s := range states {
-		if results[s.Name] = s.result; s.newVersion || s.whyUnproven() != "" {
+		if results[s.Name] = s.result; s.beforeCandidate || s.whyUnproven() != "" {
 			missing = append(missing, s.Name)
 		}
 	}
@@ -126,7 +126,7 @@ func publish(root string, states []state) error {
 		return err
 	}
 	if len(missing) > 0 {
-		return fmt.Errorf("not every suite has passed with the version in %s; run `make nightly SUITE=%q`", releaseFile, strings.Join(missing, " "))
+		return fmt.Errorf("not every suite has passed since the candidate in %s; run `make nightly SUITE=%q`", suitesFile, strings.Join(missing, " "))
 	}
 	return nil
 }

@@ -218,7 +218,7 @@ func TestAffectedBy_ASuiteOfListedTests(t *testing.T) {
 	for file, want := range map[string]bool{
 		"lab/mine_test.go": true, "lab/helper_test.go": true, "lab/deleted_test.go": true, "lab/testdata/x": true, "lab/other_test.go": false,
 		"a/x.go": true, "a/x_test.go": false, "a/testdata/x": false, "a/sub/x.go": false, "ab/x.go": false, "a/quorum_x.go": false,
-		"go.sum": false, releaseFile: true,
+		"go.sum": false, "internal/base/buildinfo/RELEASE": false,
 	} {
 		if got := s.affectedBy(c.root, file); got != want {
 			t.Errorf("%s: affected is %t", file, got)

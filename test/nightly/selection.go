@@ -96,14 +96,14 @@ func (sel selection) change(root string) (base string, files []string, err error
 }
 
 func (s state) isDue() bool {
-	return s.outdated != "" && (s.group.Tier != releaseTier || s.newVersion)
+	return s.outdated != "" && (s.group.Tier != releaseTier || s.beforeCandidate)
 }
 
 // passedAfter reports whether the suite passed on a commit between base and HEAD that already had
 // a part of the change that affects it.
 func (s state) passedAfter(root, base string) bool {
 	inChange := hasCommit(root, "HEAD", s.Commit) && !hasCommit(root, base, s.Commit)
-	if s.whyUnproven() != "" || s.newVersion || !inChange {
+	if s.whyUnproven() != "" || !inChange {
 		return false
 	}
 	tested, err := git(root, "diff", "--name-only", "--no-renames", "-z", base+"..."+s.Commit, "--")

@@ -36,11 +36,16 @@ func TestRelease_NeedsEverySuiteAndPublishesTheResults(t *testing.T) {
 	c.commit()
 	c.passes(affected, "")
 
-	c.write(releaseFile, "2.0.0\n")
+	candidate, err := git(c.root, "rev-parse", "HEAD")
+	suites, readErr := os.ReadFile(filepath.Join(c.root, suitesFile))
+	if err := errors.Join(err, readErr); err != nil {
+		t.Fatal(err)
+	}
+	c.write(suitesFile, "candidate: "+candidate+"\n"+string(suites))
 	c.commit()
 	c.passes(selection{names: []string{"alpha"}}, "alpha")
 	if err := c.publish(); err == nil || !strings.Contains(err.Error(), `"beta gamma"`) {
-		t.Errorf("accepted the passes of another version: %v", err)
+		t.Errorf("accepted passes that precede the candidate: %v", err)
 	}
 	c.commit()
 	if err := os.Remove(filepath.Join(c.root, localResults)); err != nil { // as on another host

@@ -18,8 +18,8 @@ type state struct {
 	outdated string
 	// unchanged: no file at all has changed since its last pass.
 	unchanged bool
-	// newVersion: releaseFile has changed since its last pass, or that is unknown.
-	newVersion bool
+	// beforeCandidate: its last pass lacks the release candidate's commit, or that is unknown.
+	beforeCandidate bool
 	// lacksFix: its last pass needed a commit that this branch does not have.
 	lacksFix bool
 	// only limits the next run to these tests.
@@ -80,12 +80,14 @@ func (s state) whyUnproven() string {
 func stateOf(root string, s suite, r result) state {
 	st := state{suite: s, result: r, lacksFix: r.Fix != "" && !hasCommit(root, "HEAD", r.Fix)}
 	changed, err := changedSince(root, r.Commit)
-	st.newVersion = err != nil || slices.Contains(changed, releaseFile)
+	st.beforeCandidate = err != nil || s.candidate != "" && !hasCommit(root, r.Commit, s.candidate)
 	switch file := s.firstAffecting(root, changed); {
 	case st.whyUnproven() != "":
 		st.outdated = st.whyUnproven()
 	case err != nil:
 		st.outdated = "its commit is not in this clone"
+	case st.beforeCandidate:
+		st.outdated = "its pass precedes the release candidate"
 	case file != "":
 		st.outdated = file + " has changed"
 	default:

@@ -12,11 +12,7 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-const (
-	suitesFile = "test/nightly/suites.yaml"
-	// A new version in releaseFile makes the commit a release candidate, which affects every suite.
-	releaseFile = "internal/base/buildinfo/RELEASE"
-)
+const suitesFile = "test/nightly/suites.yaml"
 
 // suite is one entry of suites.yaml.
 type suite struct {
@@ -29,6 +25,8 @@ type suite struct {
 	Background bool `yaml:"background"`
 
 	group group
+	// candidate is the oldest commit whose passes count for the next release, or empty for any.
+	candidate string
 }
 
 // loadSuites reads the suites of the checkout at root, in the order of their groups.
@@ -38,12 +36,16 @@ func loadSuites(root string) ([]suite, error) {
 		return nil, err
 	}
 	var file struct {
-		Areas  map[string][]string `yaml:"areas"`
-		Groups []group             `yaml:"groups"`
-		Suites []suite             `yaml:"suites"`
+		Candidate string              `yaml:"candidate"`
+		Areas     map[string][]string `yaml:"areas"`
+		Groups    []group             `yaml:"groups"`
+		Suites    []suite             `yaml:"suites"`
 	}
 	if err := yaml.UnmarshalWithOptions(text, &file, yaml.Strict()); err != nil {
 		return nil, fmt.Errorf("%s: %w", suitesFile, err)
+	}
+	for i := range file.Suites {
+		file.Suites[i].candidate = file.Candidate
 	}
 	var ordered []suite
 	for _, g := range file.Groups {
@@ -85,7 +87,7 @@ func (s suite) validate(earlier []suite) error {
 // affectedBy reports whether a change to a file calls for the suite.
 func (s suite) affectedBy(root, file string) bool {
 	if s.Package == "" || !matches(s.Package, file) {
-		return file == releaseFile || s.group.covers(file)
+		return s.group.covers(file)
 	}
 	// Suites share a package. A file belongs to those whose tests it has, and a helper to all.
 	text, _ := os.ReadFile(filepath.Join(root, file)) // a deleted file has no tests

@@ -8,6 +8,9 @@
 # A command that passes "$@" to go test lets the runner repeat single tests.
 # `background` is for a command in virtual time, which runs beside the others at the lowest priority.
 
+# A release needs one pass of every suite on a commit that includes this one.
+candidate: 111588fa
+
 areas:
   decisions:
     - internal/phases/...
@@ -230,6 +233,7 @@ suites:
     tests:
       - TestDeb_UpgradesAServiceInTheMiddleOfASoak
       - TestDeb_UpgradesAServiceInTheMiddleOfLoad
+      - TestDeb_UpgradesAServiceWhileTheTakeoverIsOnHold
 
   - name: platforms
     prepare: sh test/nightly/tools.sh qemu-aarch64:qemu-user
