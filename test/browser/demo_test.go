@@ -91,5 +91,5 @@ func TestDemo_EachSuggestionOfTheTourWorks(t *testing.T) {
 	awaitClusters(t, d, []string{tour.Rolling}, func(s status.Status) bool { return s.State() == status.StateRunning && !s.Critical() })
 
 	submit(t, tab, "#tour-report")
-	waitUntil(t, tab, "the report is open", `document.querySelector(".pages [aria-current]").pathname === "/report" && !!document.querySelector("#strip .finished")`)
+	waitUntil(t, tab, "the report is open", `location.pathname === "/report" && !!document.querySelector("#strip .finished")`)
 }
