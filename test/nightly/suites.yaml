@@ -387,6 +387,7 @@ suites:
       - TestQuote_TheFailedDiskOfABrokerThatExits
       - TestRestart_NamesThePartitionsThatAnAcceptedMinISRAffects
       - TestRetry_ContinuesARevertWhoseControllersStoppedLate
+      - TestRevert_WaitsUntilAKRaftOnlyTopicConfigIsRemoved
       - TestRevert_WithoutAJournalKeepsAnAcceptedRetention
       - TestScramReplay_ABrokerFromZooKeeperModeKeepsItsLogins
       - TestSeededChanges_NoHarmIsCausedOrUnseen

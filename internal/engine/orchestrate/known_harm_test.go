@@ -1,6 +1,7 @@
 package orchestrate_test
 
 import (
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -63,4 +64,24 @@ func TestKnownHarm_AnOversizedConfigHoldsTheTakeover(t *testing.T) {
 		f.c.Restore()
 		f.reach(isOffered("hybrid"))
 	})
+}
+
+func TestKnownHarm_AKRaftOnlyTopicConfigHoldsARevert(t *testing.T) {
+	t.Parallel()
+	for _, offered := range []string{"hybrid", "dual-write"} {
+		t.Run(offered, func(t *testing.T) {
+			checkpointAt(t, offered).fork(t, func(f *fixture) {
+				f.c.SetTopic("orders", "remote.log.copy.disable", "true")
+				f.expect("the warning", func(s status.Status) bool { return s.Revert.Discouraged() })
+				starts := f.c.Starts()
+				f.revert(cluster.Initial)
+				f.expect("the gate", fails(gates.ZooKeeperConfigs))
+				if time.Sleep(time.Minute); !maps.Equal(starts, f.c.Starts()) || f.c.End().Holder != cluster.Controller {
+					f.t.Fatal("the revert has stopped a node")
+				}
+				f.c.SetTopic("orders", "remote.log.copy.disable", "false")
+				f.expect("a new attempt", isOffered("initial"))
+			})
+		})
+	}
 }

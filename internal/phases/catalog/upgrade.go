@@ -95,7 +95,7 @@ func Downgrade(at cluster.Phase) Plan {
 // decommissioned.
 func Elsewhere() []string {
 	return []string{
-		"Tools that read znodes (Cruise Control, Burrow, CMAK, lag exporters) must be configured with broker addresses instead.",
+		"Tools that read znodes must be reconfigured (Cruise Control, Burrow, lag exporters) or replaced (CMAK).",
 		"Tools that query a broker for the controller now get a random broker. `kafka-metadata-quorum.sh describe --status` shows the active controller.",
 		"Scripts that use `--zookeeper` or `zookeeper-shell.sh` must use `--bootstrap-server`.",
 		"Remove ZooKeeper from `Requires=` and `After=` in systemd units, from the `Client` section of JAAS files, and from configuration management templates.",

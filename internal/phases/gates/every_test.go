@@ -30,7 +30,7 @@ func healthy() map[string][]View {
 		AllKRaft: at(dualWriting), IDsEmpty: at(dualWriting), FlagOn: at(dualWriting), Ensemble: at(dualWriting), EnsembleWhole: at(dualWriting), NoOffline: at(dualWriting),
 		CanaryHealthy: at(dualWriting), SameLeader: at(dualWriting), BrokersSteady: at(dualWriting), ISRWhole: at(dualWriting),
 		Rehearsed: at(loaded), SoakWhole: at(dualWriting), DrillPassed: at(dualWriting), WayBack: at(dualWriting),
-		Drained: at(loaded), NoKRaftBroker: at(controllersGone), ControllersDown: at(controllersGone), StoresAgree: at(controllersGone), Follows: at(handedBack),
+		Drained: at(loaded), ZooKeeperConfigs: at(loaded), NoKRaftBroker: at(controllersGone), ControllersDown: at(controllersGone), StoresAgree: at(controllersGone), Follows: at(handedBack),
 		ControllerFree: at(handedBack), SomeoneActs: at(loaded), MigrationOurs: at(loaded), OldKinds: at(loaded),
 		VersionReached: at(onward), OnBridge: at(onward), TakenBy4: at(onward), FeaturesRaised: at(onward), ZooKeeperOff: at(retired),
 		NotInISR: at(spareBroker), NoReplicas: at(spareBroker), BrokerGone: at(spareBroker), Unregistered: at(spareBroker),

@@ -93,6 +93,8 @@ func judgeWayBack(l *look) {
 	}
 	l.checkRevertPermissions()
 	l.checkChangeNotifications()
+	lg, _ := peek(l, l.v.Snapshot.Log) // other gates report an unreadable log
+	l.checkKRaftOnlyConfigs(lg.Image)
 }
 
 const (

@@ -26,9 +26,7 @@ func judgeDrained(l *look) {
 		}
 	}
 	m, okM := use(l, "/migration", l.v.Snapshot.Migration)
-	current := l.v.Snapshot
-	current.Holder, current.Migration, current.Log = fresh(l.v, current.Holder), fresh(l.v, current.Migration), fresh(l.v, current.Log)
-	if why := NothingToDrain(current, l.v.Settings.Inventory.Controllers, l.v.Stopped, l.v.Znodes); why != "" {
+	if why := l.nothingToDrain(); why != "" {
 		l.pass("%s", why)
 		return
 	}
@@ -46,6 +44,12 @@ func judgeDrained(l *look) {
 	default:
 		l.pass("/migration is at offset %d, which includes the last change at offset %d", *m.Offset, lg.Image.LastChange)
 	}
+}
+
+func (l *look) nothingToDrain() string {
+	current := l.v.Snapshot
+	current.Holder, current.Migration, current.Log = fresh(l.v, current.Holder), fresh(l.v, current.Migration), fresh(l.v, current.Log)
+	return NothingToDrain(current, l.v.Settings.Inventory.Controllers, l.v.Stopped, l.v.Znodes)
 }
 
 // headMemory has the last change in the metadata log at the two newest polls. A busy cluster

@@ -97,7 +97,7 @@ var table = []gate{
 	allKRaftGate, idsEmptyGate, flagOnGate, ensembleGate, ensembleWholeGate, noOfflineGate, canaryHealthyGate, sameLeaderGate, brokersSteadyGate,
 	isrWholeGate,
 
-	drainedGate, noKRaftBrokerGate, controllersDownGate, storesAgreeGate, followsGate,
+	drainedGate, zooKeeperConfigsGate, noKRaftBrokerGate, controllersDownGate, storesAgreeGate, followsGate,
 
 	controllerFreeGate, someoneActsGate, migrationOursGate, oldKindsGate,
 

@@ -108,7 +108,7 @@ func GatesBefore(s record.State, step plan.Step) []string {
 		step.Before = slices.Concat(step.Before, catalog.Rechecked(s.Run.Plan.Called()))
 	}
 	if s.Run != nil {
-		step.Before = WithReplayGate(s.Run.Plan, step)
+		step.Before = WithStartupGates(s.Run.Plan, step)
 	}
 	if waitsForDualWrite(step) {
 		step.Before = append(slices.Clone(step.Before), gates.Drained)
@@ -143,9 +143,13 @@ func GatesBefore(s record.State, step plan.Step) []string {
 	return before
 }
 
-// WithReplayGate returns the step's gates, and ScramReplay if it starts a node that builds its
-// state from the metadata log. That gate never holds a revert or a restoration.
-func WithReplayGate(p plan.Plan, step plan.Step) []string {
+// WithStartupGates returns the step's gates, and those on the metadata that a node loads when it
+// starts. ScramReplay never holds a revert or a restoration.
+func WithStartupGates(p plan.Plan, step plan.Step) []string {
+	readsZooKeeper := step.Kind == plan.StopControllers || step.Kind == plan.Roll && step.Mode == cluster.ZKMigrating && p.Called() != string(cluster.Load)
+	if readsZooKeeper {
+		return append(slices.Clone(step.Before), gates.ZooKeeperConfigs)
+	}
 	replays := step.Kind == plan.DrillStep || step.Kind == plan.Roll && (step.Mode == cluster.KRaft || step.Mode == cluster.KRaftMigrating)
 	if !replays || p.Revert || p.Of == plan.NodeRestore {
 		return step.Before

@@ -41,7 +41,7 @@ func (w *writer) step(i int, s plan.Step) {
 	w.aroundWait(s)
 	if len(s.Before) > 0 {
 		w.para("**Before** (check immediately before the step):")
-		w.checks(restartorder.WithReplayGate(w.in.Plan, s), s)
+		w.checks(restartorder.WithStartupGates(w.in.Plan, s), s)
 	}
 	w.actions(i, s)
 	if len(s.Done) > 0 {

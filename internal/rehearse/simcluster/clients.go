@@ -46,8 +46,10 @@ func (c *Cluster) SetTopic(name, key, value string) (exists, hasController bool)
 	if key == markerKey {
 		t.marker = value
 	} else {
-		t.settings = maps.Clone(t.settings)
-		t.settings[key] = value
+		settings := map[string]string{} // readers keep the previous map, which may be nil
+		maps.Copy(settings, t.settings)
+		settings[key] = value
+		t.settings = settings
 	}
 	c.changed(t)
 	if c.acting() == byQuorum {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
 )
 
@@ -46,6 +47,9 @@ func (c *Cluster) applyConfigs(n *node) {
 	}
 	n.keptHours = configs.retentionHours
 	for _, t := range c.topics {
+		if t.settings["remote.log.copy.disable"] == "true" && n.proc.mode != cluster.KRaft {
+			c.violate(RuleAvailability, "broker %d would exit at a topic config that only KRaft supports", n.ID)
+		}
 		if t.minISRFromFile && t.minISR != configs.minISR {
 			t.minISR = configs.minISR
 			c.changed(t)

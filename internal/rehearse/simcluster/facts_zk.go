@@ -80,7 +80,6 @@ func (c *Cluster) registeredView() []facts.Registration {
 
 // scanTopics is ZooKeeper's whole view of the topics.
 func (c *Cluster) scanTopics(begun time.Time) facts.Fact[facts.ZKTopics] {
-	// The only setting is the canary's, which parity leaves out.
 	out := facts.ZKTopics{Offset: c.zk.migrationView().Offset, Topics: map[string]facts.ZKTopic{}, Settings: facts.Known(kraftlog.Settings{}, "scan of /config and /kafka-acl", begun)}
 	c.addSettings(&out)
 	out.BeforeMigration = c.zk.migration != nil && out.Offset == nil

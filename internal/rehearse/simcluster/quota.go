@@ -28,6 +28,11 @@ func (c *Cluster) HasStaleQuota() bool {
 
 func (c *Cluster) addSettings(scan *facts.ZKTopics) {
 	settings, _ := scan.Settings.Get()
+	for name, t := range c.zk.topics { // without the canary's marker, which parity leaves out
+		if len(t.settings) > 0 {
+			settings[kraftlog.Entity{Kind: kraftlog.TopicConfig, Name: name}] = t.settings
+		}
+	}
 	if c.addOversizedConfig(settings); c.zk.staleQuota {
 		of := kraftlog.QuotaOf(map[string]*string{"client-id": new("batch")})
 		settings[of], scan.ClientQuotas = map[string]string{"producer_byte_rate": "1024"}, map[kraftlog.Entity]string{of: staleQuotaZnode}

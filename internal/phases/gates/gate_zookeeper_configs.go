@@ -1,0 +1,57 @@
+package gates
+
+import (
+	"slices"
+	"strings"
+
+	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/kraftlog"
+)
+
+// ZooKeeperConfigs holds the steps after which a broker would read topic configs from ZooKeeper.
+const ZooKeeperConfigs = "zookeeper-configs"
+
+var zooKeeperConfigsGate = availability(ZooKeeperConfigs, "MIG501", "A broker in ZooKeeper mode accepts every topic config.",
+	"A topic config prevents brokers from starting in ZooKeeper mode.", judgeZooKeeperConfigs, QuorumFormed).
+	with(Profile{ManualCheck: "`kafka-configs.sh --describe --entity-type topics` shows neither " + copyDisable + "=true nor " + deleteOnDisable + "=true"})
+
+// A KRaft controller accepts these topic configs (KIP-950), and dual write copies them. A broker in
+// ZooKeeper mode then exits at startup, even if the topic is not tiered.
+const (
+	copyDisable     = "remote.log.copy.disable"
+	deleteOnDisable = "remote.log.delete.on.disable"
+)
+
+var kraftOnlyAdvice = advice{"Only KRaft supports " + copyDisable + " and " + deleteOnDisable + ". A broker that starts in ZooKeeper mode or migration mode would exit.",
+	"Remove the config with `kafka-configs.sh --bootstrap-server HOST:PORT --alter --topic TOPIC --delete-config CONFIG`; a tiered topic then resumes its uploads. If MirrorMaker copies it, add it to config.properties.exclude."}
+
+func judgeZooKeeperConfigs(l *look) {
+	l.todo = kraftOnlyAdvice
+	// Without a quorum, the config cannot be removed until the revert has elected a controller.
+	if why := l.nothingToDrain(); why != "" {
+		l.pass("%s", why)
+		return
+	}
+	if lg, ok := use(l, "metadata log", l.v.Snapshot.Log); ok {
+		l.checkKRaftOnlyConfigs(lg.Image)
+		l.pass("no topic has a config that only KRaft supports")
+	}
+}
+
+func (l *look) checkKRaftOnlyConfigs(image kraftlog.Image) {
+	var found []string
+	for topic, configs := range image.TopicConfigs {
+		for _, key := range []string{copyDisable, deleteOnDisable} {
+			if strings.EqualFold(strings.TrimSpace(configs[key]), "true") {
+				found = append(found, "topic "+sanitize.Line(topic)+" has "+key+"=true")
+			}
+		}
+	}
+	slices.Sort(found)
+	for _, text := range found {
+		if len(l.problems) == 0 {
+			l.todo = kraftOnlyAdvice
+		}
+		l.bad(text, "%s, with which no broker can start in ZooKeeper mode", text)
+	}
+}
