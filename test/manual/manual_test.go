@@ -79,7 +79,7 @@ func TestReferencedPages_Exist(t *testing.T) {
 func TestHeadings_ContainCommonSearchTerms(t *testing.T) {
 	for term, path := range map[string]string{
 		"rollback": "docs/revert.md", "under-replicated": "docs/troubleshooting.md", "kerberos": "docs/secured.md", "reverse proxy": "docs/reverse-proxy.md",
-		"replace a failed controller": "docs/quorum-replace.md", "downtime": "docs/performance.md", "troubleshooting": "docs/troubleshooting.md", "permissions": "docs/prepare.md",
+		"replace a failed controller": "docs/quorum.md", "downtime": "docs/performance.md", "troubleshooting": "docs/troubleshooting.md", "permissions": "docs/prepare.md",
 	} {
 		text, err := os.ReadFile(filepath.Join(root, path))
 		if err != nil {
