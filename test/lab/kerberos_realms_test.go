@@ -17,7 +17,7 @@ func TestKerberos_PreflightPassesFromATrustedRealm(t *testing.T) {
 	users := kdc.StartTrusted()
 	users.Add("migrator", "migrator.keytab", time.Hour)
 	users.Add("kafka/ops.example.com", "zookeeper.keytab", time.Hour)
-	kind.yaml = manualSASL(t, "kerberos.md", strings.NewReplacer("/etc/migrator", users.Dir, "/etc/krb5.conf", kdc.Conf, kdctest.Realm, kdctest.TrustedRealm))
+	kind.yaml = manualSASL(t, "Kerberos", strings.NewReplacer("/etc/migrator", users.Dir, "/etc/krb5.conf", kdc.Conf, kdctest.Realm, kdctest.TrustedRealm))
 	kind.users, kind.yaml.Name = nil, "payments"
 	kind.options.ExtraBroker = append(kind.options.ExtraBroker, "sasl.kerberos.principal.to.local.rules=RULE:[1:$1],DEFAULT")
 	kind.options.ZooKeeper.JVM = append(kind.options.ZooKeeper.JVM, "-Dzookeeper.security.auth_to_local=RULE:[2:$1]")

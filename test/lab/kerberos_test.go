@@ -23,14 +23,15 @@ import (
 	"migrator/internal/remote/connect/kdctest"
 )
 
-// manualSASL gives a cluster the sasl keys of the first example on a page of the manual.
-func manualSASL(t *testing.T, page string, replace *strings.Replacer) lab.YAMLOptions {
+// manualSASL gives a cluster the sasl keys of the first example in a section of docs/secured.md.
+func manualSASL(t *testing.T, heading string, replace *strings.Replacer) lab.YAMLOptions {
 	t.Helper()
-	text, err := os.ReadFile("../../docs/" + page)
+	text, err := os.ReadFile("../../docs/secured.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, example, _ := strings.Cut(string(text), "```yaml\n")
+	_, example, _ := strings.Cut(string(text), "\n## "+heading+"\n")
+	_, example, _ = strings.Cut(example, "```yaml\n")
 	example, _, _ = strings.Cut(replace.Replace(example), "```")
 	y := quick()
 	y.ControllerProtocol = "SASL_PLAINTEXT"
@@ -44,7 +45,7 @@ func manualSASL(t *testing.T, page string, replace *strings.Replacer) lab.YAMLOp
 		}
 	}
 	if len(y.Kafka) == 0 || len(y.Quorum) == 0 {
-		t.Fatalf("%s has no example with sasl", page)
+		t.Fatalf("the section %s has no example with sasl", heading)
 	}
 	return y
 }
@@ -82,7 +83,7 @@ func kerberized(t *testing.T, brokers int) (secured, *kdctest.KDC) {
 				"kerberos.removeHostFromPrincipal=true", "kerberos.removeRealmFromPrincipal=true"}},
 			ExtraBroker:     append(slices.Clone(saslListeners), "sasl.enabled.mechanisms=GSSAPI", "sasl.kerberos.service.name=kafka", "zookeeper.set.acl=true", "connections.max.reauth.ms=20000"),
 			ExtraController: []string{together(byLogin, "kafka", "admin", "migrator")}},
-		yaml:  manualSASL(t, "kerberos.md", strings.NewReplacer("/etc/migrator", kdc.Dir, "/etc/krb5.conf", kdc.Conf)),
+		yaml:  manualSASL(t, "Kerberos", strings.NewReplacer("/etc/migrator", kdc.Dir, "/etc/krb5.conf", kdc.Conf)),
 		super: as("admin"), names: byLogin, users: saslUsers(as),
 	}, kdc
 }
@@ -134,7 +135,7 @@ func withOAuth(t *testing.T) secured {
 				"connections.max.reauth.ms=20000", "sasl.oauthbearer.jwks.endpoint.url=" + issuer + "/jwks", "sasl.oauthbearer.token.endpoint.url=" + issuer + "/token", "sasl.oauthbearer.expected.audience=kafka"}),
 			BrokerSettings:  listener("controller")[:2],
 			ExtraController: append(listener("controller"), together(byLogin, "node", "admin", "migrator"))},
-		yaml:  manualSASL(t, "oauth.md", strings.NewReplacer("https://idp.example.com/oauth2", issuer, "/run/secrets/oauth", secretFile(t, password("migrator")))),
+		yaml:  manualSASL(t, "OAuth", strings.NewReplacer("https://idp.example.com/oauth2", issuer, "/run/secrets/oauth", secretFile(t, password("migrator")))),
 		super: as("admin"), names: byLogin, users: saslUsers(as),
 	}
 }
