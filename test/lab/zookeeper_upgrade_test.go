@@ -28,7 +28,7 @@ const (
 	trustEmpty   = "snapshot.trust.empty"
 )
 
-// The test follows docs/zookeeper-upgrade.md, including its rollback.
+// The test follows the ZooKeeper upgrade in docs/journey.md, including its rollback.
 func TestZooKeeperUpgrade_From34AsTheManualDescribes(t *testing.T) {
 	nightly(t)
 	t.Parallel()
@@ -108,7 +108,7 @@ func TestZooKeeperUpgrade_From34AsTheManualDescribes(t *testing.T) {
 
 func zooCfgLinesOfManual(t *testing.T) []string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/zookeeper-upgrade.md")
+	page, err := os.ReadFile("../../docs/journey.md")
 	block := regexp.MustCompile("(?s)```properties\n(.*?)```").FindSubmatch(page)
 	if block == nil {
 		t.Fatalf("the page has no properties block (%v)", err)

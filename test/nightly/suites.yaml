@@ -101,7 +101,7 @@ groups:
   - name: upgrades
     tier: area
     suites: [upgrades, releases, old-clusters]
-    covers: [software, internal/engine/execute/startcheck.go, internal/kafka/configdef, internal/kafka/release, internal/phases/gates/gate_identity.go, internal/phases/planner/conflict.go, internal/remote/startcheck, internal/*/*/*topicids.go, docs/zookeeper-upgrade.md]
+    covers: [software, internal/engine/execute/startcheck.go, internal/kafka/configdef, internal/kafka/release, internal/phases/gates/gate_identity.go, internal/phases/planner/conflict.go, internal/remote/startcheck, internal/*/*/*topicids.go, docs/journey.md]
 
   - name: hosts
     tier: area
