@@ -10,7 +10,7 @@ import (
 // The page backs each guarantee with a test, so a renamed or deleted test must change the page.
 func TestSafetyPage_NamesExistingTests(t *testing.T) {
 	root := filepath.Join("..", "..")
-	page, err := os.ReadFile(filepath.Join(root, "docs", "safety.md"))
+	page, err := os.ReadFile(filepath.Join(root, "docs", "reference", "guarantees.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -78,7 +78,7 @@ func TestReferencedPages_Exist(t *testing.T) {
 // An operator searches for the usual term, and reads headings first.
 func TestHeadings_ContainCommonSearchTerms(t *testing.T) {
 	for term, path := range map[string]string{
-		"rollback": "docs/revert.md", "under-replicated": "docs/troubleshooting.md", "kerberos": "docs/secured.md", "reverse proxy": "docs/reverse-proxy.md",
+		"rollback": "docs/revert.md", "under-replicated": "docs/troubleshooting.md", "kerberos": "docs/secured.md", "reverse proxy": "docs/authentication.md",
 		"replace a failed controller": "docs/quorum.md", "downtime": "docs/performance.md", "troubleshooting": "docs/troubleshooting.md", "permissions": "docs/prepare.md",
 	} {
 		text, err := os.ReadFile(filepath.Join(root, path))
