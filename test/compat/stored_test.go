@@ -20,7 +20,7 @@ import (
 // Each of these commits wrote the files in testdata/COMMIT.zip: the evidence of a complete simulated
 // migration, and a backup of a real ZooKeeper with the topic "orders". The fixtures of data
 // directories and mirrors are in internal/server/service.
-var releases = []string{"2b999bd", "6685811", "ad08a1c9", "dee25b82"}
+var releases = []string{"2b999bd", "6685811", "ad08a1c9", "dee25b82", "1c683936"}
 
 func forEachRelease(t *testing.T, test func(t *testing.T, dir string)) {
 	for _, commit := range releases {

@@ -85,8 +85,13 @@ func pauseInRoll(t *testing.T, sim *simcluster.Cluster, dir, name string) status
 // asProvisionedByRelease10 prepares the cluster for a fixture, whose release did not tune the controllers.
 func asProvisionedByRelease10(t *testing.T, sim *simcluster.Cluster) {
 	t.Helper()
+	asProvisionedBy(t, sim, regexp.MustCompile(`(?m)^(# Temporary|zookeeper\.max\.in\.flight\.requests=|leader\.imbalance\.check\.interval\.seconds=).*\n`))
+}
+
+// asProvisionedBy removes the lines that a release did not write from the controllers' files.
+func asProvisionedBy(t *testing.T, sim *simcluster.Cluster, tuning *regexp.Regexp) {
+	t.Helper()
 	sim.ForgetJournal()
-	tuning := regexp.MustCompile(`(?m)^(# Temporary|zookeeper\.max\.in\.flight\.requests=|leader\.imbalance\.check\.interval\.seconds=).*\n`)
 	for _, n := range sim.Migration().Inventory().Controllers {
 		if file := sim.FileOf(n.ID); tuning.Match(file) {
 			if err := sim.PutFile(n.ID, tuning.ReplaceAll(file, nil)); err != nil {
@@ -158,23 +163,28 @@ func TestReleasedDataDirectory_ContinuesToTheEnd(t *testing.T) {
 				asProvisionedByRelease10(t, sim)
 				time.Sleep(time.Hour) // virtual: past the fixture's last entry
 
-				first := true
-				serveUntil(t, sim, restoreIfMirror(t, unpackFixture(t, f.commit, f.dir)), func(m *orchestrate.Machine, st status.Status) bool {
-					if first {
-						if first = false; st.Plan == nil || st.Plan.Name != f.plan || !st.Plan.Running {
-							t.Fatalf("the plan %s is not running: %s", f.plan, st.Headline)
-						}
-						if err := m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Resume, Actor: "alice"}); err != nil {
-							t.Fatal(err)
-						}
-					}
-					return st.RunStatus == status.Finished
-				})
-				if broken := sim.Violations(); len(broken) > 0 {
-					t.Errorf("the simulator's rules were broken: %v", broken)
-				}
+				resumeToTheEnd(t, sim, restoreIfMirror(t, unpackFixture(t, f.commit, f.dir)), f.plan)
 			})
 		})
+	}
+}
+
+func resumeToTheEnd(t *testing.T, sim *simcluster.Cluster, dir, running string) {
+	t.Helper()
+	first := true
+	serveUntil(t, sim, dir, func(m *orchestrate.Machine, st status.Status) bool {
+		if first {
+			if first = false; st.Plan == nil || st.Plan.Name != running || !st.Plan.Running {
+				t.Fatalf("the plan %s is not running: %s", running, st.Headline)
+			}
+			if err := m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Resume, Actor: "alice"}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		return st.RunStatus == status.Finished
+	})
+	if broken := sim.Violations(); len(broken) > 0 {
+		t.Errorf("the simulator's rules were broken: %v", broken)
 	}
 }
 
