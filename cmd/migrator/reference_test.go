@@ -16,7 +16,7 @@ func TestReference_IsUpToDate(t *testing.T) {
 		"configuration.md":     docgen.Configuration(),
 		"commands.md":          docgen.Commands(newRootCommand()),
 		"changes.md":           docgen.Changes(),
-		"../change-request.md": docgen.ChangeRequest(),
+		"change-request.md": docgen.ChangeRequest(),
 		"codes.md":             docgen.Codes(),
 		"gates.md":             docgen.Gates(),
 		"phases.md":            docgen.Phases(),

@@ -33,7 +33,7 @@ is invalid, it logs the errors and continues with the previous one, but still re
 the tokens and roles that are no longer listed.
 
 With --mirror, serve keeps a copy of the data directory on another volume. If another
-service already writes that mirror, it waits as a standby and takes over when that one is gone.
+service already writes that mirror, it waits as a standby and is promoted when that one is gone.
 
 A configuration error exits 2, and so does a crash of the Go runtime. To let a
 supervisor tell them apart, set MIGRATOR_USAGE_EXIT_CODE to the exit code for

@@ -59,9 +59,9 @@ func newTakeOverCommand() *cobra.Command {
 	var path, mirrorDir string
 	cmd := &cobra.Command{
 		Use:   "take-over --data DIR --mirror DIR [--config FILE]",
-		Short: "restore a data directory from its mirror, when a standby cannot take over",
+		Short: "restore a data directory from its mirror, when a standby cannot be promoted",
 		Long: `take-over restores the mirror into the data directory, and makes that directory the mirror's
-owner. A standby that is waiting on it then starts. Use it when a standby cannot take over by
+owner. A standby that is waiting on it then starts. Use it when a standby cannot promote
 itself, such as after ZooKeeper was retired.
 
 Make sure first that the previous service cannot come back. take-over watches the mirror for

@@ -149,7 +149,7 @@ func (v Verdict) Meaning() string {
 		Degraded:   "The high watermark advances, but a minority of voters is missing, a controller cannot vote, the quorum cannot tolerate a failure, a running broker does not follow the leader, or a voter advertises an unusable address.",
 		Wedged:     "A majority of the controllers is running, but the high watermark does not advance. Never force a recovery of this quorum.",
 		TwoLeaders: "Two controllers keep reporting that they are the leader.",
-		HistoryCut: "Empty or outdated controllers took over the quorum: a node's metadata log has records that theirs lack, a running broker has applied more than the leader has committed, or `quorum watch` saw the committed offset decrease. Metadata logs are compared only with a migrations.yaml, and only until the new log has 172,800 records (one day of an idle quorum).",
+		HistoryCut: "Empty or outdated controllers formed the quorum: a node's metadata log has records that theirs lack, a running broker has applied more than the leader has committed, or `quorum watch` saw the committed offset decrease. Metadata logs are compared only with a migrations.yaml, and only until the new log has 172,800 records (one day of an idle quorum).",
 		Stopped:    "Too few controllers are running, but enough metadata logs were found on their hosts. Full disks are a typical cause.",
 		Down:       "Too many controllers refuse connections, and their disks could not be inspected.",
 		OutOfReach: "Too many controllers are unreachable. Their hosts are down, or the network is partitioned.",

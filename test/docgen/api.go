@@ -45,7 +45,7 @@ func API(description []byte) (string, error) {
 		"- Responses have an `ETag`. Send it in `If-None-Match` to avoid receiving unchanged data.\n" +
 		"- An error is a problem document (RFC 9457) with a `detail` message, a `code`, and `exit`, the corresponding CLI [exit code](commands.md#exit-codes). If a digest is missing or outdated, `plan` contains the plan to review.")
 	p.heading("Routes")
-	p.paragraph("Paths are relative to the service's URL, including any [path prefix](../reverse-proxy.md). The same applies to a path in a response, such as the `file` of a manual action.")
+	p.paragraph("Paths are relative to the service's URL, including any [path prefix](../authentication.md#set-up-a-reverse-proxy). The same applies to a path in a response, such as the `file` of a manual action.")
 	var rows [][]string
 	statuses := map[string]string{}
 	for _, path := range slices.Sorted(maps.Keys(doc.Paths)) {

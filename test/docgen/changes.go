@@ -54,9 +54,9 @@ func beyondGuide(scope changes.Scope) string {
 // ChangeRequest returns the text for a change request.
 func ChangeRequest() string {
 	p := newPage("Text for a change request", "This text assumes Kafka 3.9 and the default soak and drills. "+
-		"Adjust it for an [upgrade](journey.md) or for [adaptive batches](rolling-restarts.md), and keep the sentences for your [procedure](migration.md#choose-a-procedure). "+
-		"[What migrator changes](reference/changes.md) has the details.")
-	p.paragraph("Fill in this cluster's figures from `migrator preflight`. They are [estimates](performance.md#time-without-a-controller), so allow for a factor of 1.5.")
+		"Adjust it for an [upgrade](../journey.md) or for [adaptive batches](../brokers.md#speed-up-rolling-restarts), and keep the sentences for your [procedure](../migration.md#choose-a-procedure). "+
+		"[What migrator changes](changes.md) has the details.")
+	p.paragraph("Fill in this cluster's figures from `migrator preflight`. They are [estimates](../performance.md#time-without-a-controller), so allow for a factor of 1.5.")
 	p.table([]string{"Figure", "Finding", "If the finding is not reported"}, [][]string{
 		{"*TAKEOVER*", "MIG245", "Less than 10 seconds"},
 		{"*STOP*", "MIG246", "Less than 2 seconds longer than in an ordinary restart"},

@@ -50,8 +50,11 @@ func TestLinks_Resolve(t *testing.T) {
 }
 
 func TestReferencedPages_Exist(t *testing.T) {
-	// Released packages and configuration files name these too.
-	named := map[string]string{"docs/first-hour.md": "a release", "docs/journey.md": "a release", "docs/prepare.md": "a release", "docs/secured.md": "a release"}
+	// Released packages, messages and configuration files name these too.
+	named := map[string]string{}
+	for _, name := range []string{"first-hour", "journey", "kafka-alerts", "prepare", "reverse-proxy", "secured", "zookeeper-upgrade"} {
+		named["docs/"+name+".md"] = "a release"
+	}
 	page := regexp.MustCompile(`docs/[a-z/-]+\.md`)
 	for _, top := range []string{"cmd", "internal", "web", "deploy", "docs/examples", "docs/ci", "migrations.yaml"} {
 		err := fs.WalkDir(os.DirFS(root), top, func(file string, d fs.DirEntry, err error) error {

@@ -1,4 +1,4 @@
-// Package limit bounds what migrator reads. docs/limits.md lists the limits.
+// Package limit bounds what migrator reads. docs/reference/limits.md lists the limits.
 package limit
 
 import (

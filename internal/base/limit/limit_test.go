@@ -26,13 +26,13 @@ func TestReadFile_RejectsAnEndlessFile(t *testing.T) {
 }
 
 func TestManual_StatesEveryLimit(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/limits.md")
+	page, err := os.ReadFile("../../../docs/reference/limits.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, l := range all {
 		if row := fmt.Sprintf("| %s%s | %s |", strings.ToUpper(l.Of[:1]), l.Of[1:], l); !strings.Contains(string(page), row) {
-			t.Errorf("docs/limits.md has no row %s", row)
+			t.Errorf("docs/reference/limits.md has no row %s", row)
 		}
 	}
 }

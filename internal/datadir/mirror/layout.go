@@ -41,7 +41,7 @@ const (
 )
 
 // ErrTakenOver means that another data directory owns the mirror.
-var ErrTakenOver = errors.New("another service has taken over the mirror")
+var ErrTakenOver = errors.New("another service has claimed the mirror")
 
 type manifest struct {
 	Format int    `json:"format"`

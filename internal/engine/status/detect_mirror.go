@@ -8,5 +8,5 @@ func findMirrorBehind(in *Input) ([]subject, bool) {
 
 func describeMirrorBehind(in *Input, _ []subject) Problem {
 	return Problem{rank: background, Headline: "The mirror of the data directory is behind.", Cause: sanitize.Line(in.MirrorBehind.Error()),
-		Action: "Repair the mirror's volume; the mirror then catches up by itself. Until then, a standby may be unable to take over."}
+		Action: "Repair the mirror's volume; the mirror then catches up by itself. Until then, it may be impossible to promote a standby."}
 }

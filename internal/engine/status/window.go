@@ -30,11 +30,11 @@ func windowOf(in Input) *Window {
 		out.take(w.Ended.Sub(w.Begun))
 		out.Text = fmt.Sprintf("there was no active controller for %s; %s", round(w.Ended.Sub(w.Begun)), endedBy(w.Written))
 	case leads:
-		out.Text = "the quorum has an active controller again; the time at which it took over is unknown"
+		out.Text = "the quorum has an active controller again; the time of its election is unknown"
 	default:
 		out.Open = true
 		out.take(in.Now.Sub(w.Begun))
-		out.Text = fmt.Sprintf("no active controller for %s: topic creation and leader elections are stopped until a broker has taken over",
+		out.Text = fmt.Sprintf("no active controller for %s: topic creation and leader elections are stopped until a broker is the controller",
 			round(in.Now.Sub(w.Begun)))
 	}
 	return out

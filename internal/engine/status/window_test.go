@@ -20,10 +20,10 @@ func TestHowLongThereWasNoController(t *testing.T) {
 	}{
 		{name: "none", window: nil},
 		{name: "open", window: &record.Window{Begun: moment}, open: true, seconds: ptr(60.0), says: "no active controller for 1m0s"},
-		{name: "it says what ends it", window: &record.Window{Begun: moment}, open: true, seconds: ptr(60.0), says: "elections are stopped until a broker has taken over"},
+		{name: "it says what ends it", window: &record.Window{Begun: moment}, open: true, seconds: ptr(60.0), says: "elections are stopped until a broker is the controller"},
 		{name: "over by a write", window: &record.Window{Begun: moment, Ended: moment.Add(9 * time.Second), Written: true}, seconds: ptr(9.0), says: "a metadata write was accepted"},
 		{name: "over without a write", window: &record.Window{Begun: moment, Ended: moment.Add(9 * time.Second)}, seconds: ptr(9.0), says: "no metadata write was attempted)"},
-		{name: "a person started a controller: no time is made up", window: &record.Window{Begun: moment}, leads: true, says: "took over is unknown"},
+		{name: "a person started a controller: no time is made up", window: &record.Window{Begun: moment}, leads: true, says: "the time of its election is unknown"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

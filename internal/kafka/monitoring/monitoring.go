@@ -15,7 +15,7 @@ import (
 )
 
 // Page is the part of the manual that messages refer to.
-const Page = "kafka-alerts.md in the manual"
+const Page = "monitoring.md in the manual"
 
 // Remedy corrects a fault of a Report.
 func Remedy(migration string) string {

@@ -20,7 +20,7 @@ func Title(name string) string {
 // Summary describes a plan in a few words, to be shown next to its name.
 func Summary(name string) string {
 	return map[string]string{
-		"adopt":         "Take over the migration",
+		"adopt":         "Adopt the migration",
 		"initial":       "Provision the controllers",
 		"load":          "Migrate the metadata",
 		"hybrid":        "Move the brokers to KRaft",

@@ -60,7 +60,7 @@ func judgeOneDriver(l *look) {
 }
 
 var otherDriverAction = advice{"Two services that manage one cluster could restart nodes at the same time.",
-	"Stop the other one if this service should take over. The lock of a dead service is released when its ZooKeeper session expires, after about 10 seconds."}
+	"Stop the other one if this service should run the migration. The lock of a dead service is released when its ZooKeeper session expires, after about 10 seconds."}
 
 // StaleJournalAction tells the operator what to do about an out-of-date data directory.
 const StaleJournalAction = "Stop this service and use the newest data directory. If that directory is lost, start the service with an empty data directory to adopt the cluster."

@@ -181,7 +181,7 @@ func (w *writer) end() {
 		w.checks(row.Done, plan.Step{})
 		w.para("To revert from here: %s.", row.WayBack)
 	}
-	w.para("The service can take over again between any two plans: start it with an empty data directory. It detects the phase from the cluster, and offers the plan `adopt`. The soak and the drills must be repeated.")
+	w.para("The service can adopt the migration between any two plans: start it with an empty data directory. It detects the phase from the cluster, and offers the plan `adopt`. The soak and the drills must be repeated.")
 }
 
 func logsInWords(l config.Logs) string {

@@ -221,7 +221,7 @@ func remedies(migration string) map[string]string {
 		"MIG443": "Give each node its own symlink or image tag, such as /opt/kafka-{id}, and start the node from there.",
 		"MIG444": "Make sure that no consumer needs a message format older than 0.11. Then delete the config from the file, or with kafka-configs.sh --delete-config.",
 		"MIG445": "Change or delete it before the plan upgrade: with kafka-configs.sh, in the file before the migration, or through the node's `settings` in migrations.yaml.",
-		"MIG446": "Upgrade the ZooKeeper servers one at a time, as zookeeper-upgrade.md in the manual describes. A server without a snapshot needs snapshot.trust.empty=true.",
+		"MIG446": "Upgrade the ZooKeeper servers one at a time, as journey.md in the manual describes. A server without a snapshot needs snapshot.trust.empty=true.",
 		"MIG447": "Specify the path without the symlink. Alternatively, make it resolve to the same location in every version's directory, and override this finding.",
 		"MIG448": "Correct the installation or the node. If `install` itself corrects this, set verify: false in the `software` entry.",
 		"MIG449": "Switch the nodes to Java 17 after the plan software. Each later rolling restart applies the change.",

@@ -62,7 +62,7 @@ func Standby(ctx context.Context, o Options) error {
 	owner, err := s.resume(ctx)
 	if err == nil && !owner {
 		if err = s.follow(ctx); err == nil {
-			o.Log.Info("standby: took over", "mirror", o.Mirror)
+			o.Log.Info("standby: promoted", "mirror", o.Mirror)
 		}
 	}
 	if err == nil && s.waited {
@@ -97,7 +97,7 @@ type stuckError struct {
 	stale         map[string]string
 }
 
-var errCrashLoop = &stuckError{cause: "the active service exits soon after each start", remedy: "stop it, so that the standby can take over"}
+var errCrashLoop = &stuckError{cause: "the active service exits soon after each start", remedy: "stop it, so that the standby can be promoted"}
 
 func (e *stuckError) Error() string { return e.cause + "; " + e.remedy }
 
@@ -171,7 +171,7 @@ func (s *standby) try(ctx context.Context) error {
 }
 
 func takeoverFailed(err error) error {
-	return &stuckError{cause: "the takeover has failed: " + err.Error(), remedy: "fix that on the standby's host"}
+	return &stuckError{cause: "its promotion has failed: " + err.Error(), remedy: "fix that on the standby's host"}
 }
 
 // prepare runs while the owner has a heartbeat.
@@ -248,7 +248,7 @@ func (s *standby) unmanaged(why error) map[string]status.Unmanaged {
 	found := map[string]status.Unmanaged{}
 	for _, name := range names {
 		if w, stale := s.workOf(name), stuck.stale[name] != ""; stale || !w.finished {
-			found[name] = status.Unmanaged{Cause: sanitize.Cause("the standby (" + driverlock.Owner() + ") cannot take over, because " + stuck.cause),
+			found[name] = status.Unmanaged{Cause: sanitize.Cause("the standby (" + driverlock.Owner() + ") cannot be promoted, because " + stuck.cause),
 				Action: "Repair the active service, or " + stuck.remedy, Urgent: w.interrupted || w.unknown || stale, Stopped: w.stopped}
 		}
 	}

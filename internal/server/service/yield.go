@@ -38,7 +38,7 @@ func (s *standby) resume(ctx context.Context) (bool, error) {
 			}
 		case s.pair.Starts() == 0 || firstOffer == "":
 		case waited < offerTime, waited < yieldTime && s.pair.LastOffer() != firstOffer:
-			why, s.failedAt = errors.New("the last run of this service failed, so a standby may take over first"), time.Now()
+			why, s.failedAt = errors.New("the last run of this service failed, so a standby may be promoted first"), time.Now()
 		}
 		if why == nil {
 			return true, nil
