@@ -12,7 +12,18 @@ func TestExpiry_DeletesOldNotificationsOnlyDuringAMigration(t *testing.T) {
 	t.Parallel()
 	s := server(t)
 	z := open(t, s.Addr(), "store-a")
+	announce := func() {
+		z.mu.Lock()
+		defer z.mu.Unlock()
+		z.cleanups[changes.OldNotifications] = true
+	}
+	announce()
 	acquire(t, z, "host one, pid 11")
+	until(t, "the keeper's own run has used up the announcement", func() bool {
+		z.mu.Lock()
+		defer z.mu.Unlock()
+		return len(z.cleanups) == 0
+	})
 	made := 0
 	add := func(parent string, n int) {
 		for range n {
@@ -24,7 +35,7 @@ func TestExpiry_DeletesOldNotificationsOnlyDuringAMigration(t *testing.T) {
 	begun := time.Now()
 	leaves := func(minute int, parent string, want int) {
 		t.Helper()
-		z.cleanups[changes.OldNotifications] = true // the journal has announced it
+		announce()
 		e.run(z, begun.Add(time.Duration(minute)*time.Minute))
 		if names, _, err := z.conn.Children(parent); err != nil || len(names) != want {
 			t.Errorf("minute %d: %d znodes under %s, want %d (%v)", minute, len(names), parent, want, err)
