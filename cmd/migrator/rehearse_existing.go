@@ -7,6 +7,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/spf13/cobra"
 
 	"migrator/internal/base/cmdline"
@@ -51,7 +52,8 @@ func printReport(w io.Writer, r rehearse.Report) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s\n", r.Name, strings.ToUpper(string(r.Result)))
 	if len(r.Promises) > 0 {
-		b.WriteString("\nPromises\n" + rehearse.Promises(r.Promises))
+		width, _ := terminalSize(w)
+		b.WriteString("\nPromises\n" + ansi.Wordwrap(rehearse.Promises(r.Promises), width, ""))
 	}
 	b.WriteString("\n")
 	if r.Folder != "" {

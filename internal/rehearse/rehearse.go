@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/churn"
 	"migrator/internal/kafka/cluster"
@@ -49,6 +51,7 @@ type Options struct {
 
 	Stdout, Stderr io.Writer
 	View           OpenView // nil unless Stdout is a terminal
+	Width          int      // of that terminal; 0 leaves lines unwrapped
 
 	software []lab.Jars // what a journey installs
 }
@@ -174,7 +177,7 @@ func (s *stage) writeSoFar(ctx context.Context, o Options, failure string) error
 // conclude prints the summary and leaves it beside the evidence.
 func conclude(o Options, seen Seen, promises []Promise) error {
 	text := Summary(seen, promises, o.Out)
-	if _, err := io.WriteString(o.Stdout, "\n"+text); err != nil {
+	if _, err := io.WriteString(o.Stdout, "\n"+ansi.Wordwrap(results(seen, promises), o.Width, "")+locations(o.Out)); err != nil {
 		return fmt.Errorf("print the summary: %w", err)
 	}
 	if err := os.WriteFile(filepath.Join(o.Out, "summary.txt"), []byte(text), 0o644); err != nil {

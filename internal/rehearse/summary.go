@@ -17,6 +17,12 @@ import (
 // Summary is the end of a rehearsal for people: times, failovers, records,
 // promises and where the evidence is. Pure.
 func Summary(s Seen, promises []Promise, out string) string {
+	return results(s, promises) + locations(out)
+}
+
+func locations(out string) string { return fmt.Sprintf("\nEvidence: %s\n%s", out, ReportLine(out)) }
+
+func results(s Seen, promises []Promise) string {
 	var b strings.Builder
 	broken := Broken(promises)
 	fmt.Fprintf(&b, "%s: Kafka %s, cluster %s, in %s\n\n", verdict(broken), s.Pack.KafkaVersion, s.Pack.ClusterID, clock(s.Took))
@@ -27,7 +33,6 @@ func Summary(s Seen, promises []Promise, out string) string {
 	failovers(&b, s.Pack)
 	records(&b, s)
 	b.WriteString("Promises\n" + Promises(promises))
-	fmt.Fprintf(&b, "\nEvidence: %s\n%s", out, ReportLine(out))
 	return b.String()
 }
 
