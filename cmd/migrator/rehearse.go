@@ -60,7 +60,7 @@ Exit codes: 0 all checks passed; 1 a check failed, or the rehearsal was interrup
 			o.To = e.to
 			o.Stdout, o.Stderr = cmd.OutOrStdout(), cmd.ErrOrStderr()
 			o.View = rehearsalView(o.Stdout, o.Verbose)
-			o.Width, _ = terminalSize(o.Stdout)
+			o.Wrap = func(text string) string { return wrapFor(o.Stdout, text) }
 			return rehearse.Run(ctx, o)
 		},
 	}

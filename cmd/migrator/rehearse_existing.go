@@ -7,7 +7,6 @@ import (
 	"io"
 	"strings"
 
-	"github.com/charmbracelet/x/ansi"
 	"github.com/spf13/cobra"
 
 	"migrator/internal/base/cmdline"
@@ -52,8 +51,7 @@ func printReport(w io.Writer, r rehearse.Report) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %s\n", r.Name, strings.ToUpper(string(r.Result)))
 	if len(r.Promises) > 0 {
-		width, _ := terminalSize(w)
-		b.WriteString("\nPromises\n" + ansi.Wordwrap(rehearse.Promises(r.Promises), width, ""))
+		b.WriteString("\nPromises\n" + wrapFor(w, rehearse.Promises(r.Promises)))
 	}
 	b.WriteString("\n")
 	if r.Folder != "" {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
 	"golang.org/x/term"
 
 	"migrator/internal/base/sanitize"
@@ -48,6 +49,12 @@ func terminalSize(out io.Writer) (width, height int) {
 		width, height, _ = term.GetSize(int(f.Fd()))
 	}
 	return width, height
+}
+
+// wrapFor breaks lines between words if out is a terminal.
+func wrapFor(out io.Writer, text string) string {
+	width, _ := terminalSize(out)
+	return ansi.Wordwrap(text, width, "")
 }
 
 func canRedraw(out io.Writer) bool { return isTerminal(out) && os.Getenv("TERM") != "dumb" }

@@ -13,8 +13,6 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/churn"
 	"migrator/internal/kafka/cluster"
@@ -50,8 +48,8 @@ type Options struct {
 	Verbose    bool   // the service's log also on stderr, every headline in the timeline
 
 	Stdout, Stderr io.Writer
-	View           OpenView // nil unless Stdout is a terminal
-	Width          int      // of that terminal; 0 leaves lines unwrapped
+	View           OpenView            // nil unless Stdout is a terminal
+	Wrap           func(string) string // fits text to that terminal; may be nil
 
 	software []lab.Jars // what a journey installs
 }
@@ -177,7 +175,11 @@ func (s *stage) writeSoFar(ctx context.Context, o Options, failure string) error
 // conclude prints the summary and leaves it beside the evidence.
 func conclude(o Options, seen Seen, promises []Promise) error {
 	text := Summary(seen, promises, o.Out)
-	if _, err := io.WriteString(o.Stdout, "\n"+ansi.Wordwrap(results(seen, promises), o.Width, "")+locations(o.Out)); err != nil {
+	shown := results(seen, promises)
+	if o.Wrap != nil {
+		shown = o.Wrap(shown)
+	}
+	if _, err := io.WriteString(o.Stdout, "\n"+shown+locations(o.Out)); err != nil {
 		return fmt.Errorf("print the summary: %w", err)
 	}
 	if err := os.WriteFile(filepath.Join(o.Out, "summary.txt"), []byte(text), 0o644); err != nil {
