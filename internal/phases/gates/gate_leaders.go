@@ -17,7 +17,7 @@ var preferredLedGate = availability(PreferredLed, "MIG196", "Partitions that had
 // some brokers lead more partitions than before.
 func judgePreferredLed(l *look) {
 	l.todo = advice{"The service repeats the election up to ten times.",
-		"If the leaders do not move, run kafka-leader-election.sh --election-type PREFERRED --all-topic-partitions and check its output. You can also override the gate for these partitions; the only effect is uneven load."}
+		"If the leaders do not move, run kafka-leader-election.sh --election-type PREFERRED --topic TOPIC --partition NUMBER for one of them, and check its output. Do not elect all leaders at once: during dual write, that can lose records with acks=1. You can also override the gate for these partitions; the only effect is uneven load."}
 	if l.v.Step == nil { // needStep requires a batch, and an election has none
 		l.unsure("there is no current or next step")
 		return
