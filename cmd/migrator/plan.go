@@ -37,8 +37,8 @@ the plan that it offers.
 Identical steps and diffs are printed once, and the summary warns of a node whose diff differs
 from the majority. plan exits 3 if a gate or a preflight finding blocks the next plan.
 
---journey prints all plans up to Kafka 4.x, with their restarts and estimated times, for
-both upgrade routes. It requires the software key in migrations.yaml.
+--journey prints all remaining plans, with their restarts and estimated times. With the
+software key in migrations.yaml, it includes the upgrades, for both routes.
 
 --revert prints the revert plan. The service's journal has the brokers' original files.
 Without the journal, plan uses the copy stored next to each properties file, or renders the

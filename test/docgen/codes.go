@@ -1,12 +1,15 @@
 package docgen
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/restartorder"
 	"migrator/internal/preflight"
 )
 
@@ -61,13 +64,16 @@ func Gates() string {
 
 // describeGateUsage lists the points at which a gate can block a migration.
 func describeGateUsage(gate string) string {
-	var offered, within, complete []string
+	var offered, before, after, complete []string
 	for _, plan := range catalog.All() {
 		if has(plan.Enter, gate) {
 			offered = append(offered, code(plan.Name))
 		}
-		if slices.ContainsFunc(plan.Steps, func(s catalog.Step) bool { return has(s.Before, gate) || has(s.Done, gate) }) {
-			within = append(within, code(plan.Name))
+		if slices.ContainsFunc(plan.Steps, func(s catalog.Step) bool { return has(gatesBefore(plan, s), gate) }) {
+			before = append(before, code(plan.Name))
+		}
+		if slices.ContainsFunc(plan.Steps, func(s catalog.Step) bool { return has(s.Done, gate) }) {
+			after = append(after, code(plan.Name))
 		}
 	}
 	for _, phase := range catalog.Phases() {
@@ -79,7 +85,7 @@ func describeGateUsage(gate string) string {
 	for _, part := range []struct {
 		when  string
 		names []string
-	}{{"Before a plan is offered", offered}, {"While a plan runs", within}, {"Before a phase is complete", complete}} {
+	}{{"Before a plan is offered", offered}, {"Before steps of", before}, {"After steps of", after}, {"Before a phase is complete", complete}} {
 		if len(part.names) > 0 {
 			out = append(out, part.when+": "+strings.Join(part.names, ", ")+".")
 		}
@@ -87,5 +93,10 @@ func describeGateUsage(gate string) string {
 	if has(phases.Alarms(), gate) {
 		out = append(out, "Continuously: the migration is blocked while this gate fails.")
 	}
-	return strings.Join(out, " ")
+	return cmp.Or(strings.Join(out, " "), "migrator adds this gate to the steps and node plans that need it.")
+}
+
+// gatesBefore includes the gates that the service adds to an approved step.
+func gatesBefore(entry catalog.Plan, step catalog.Step) []string {
+	return restartorder.WithStartupGates(plan.Plan{Phase: entry.To, Revert: entry.Reverts()}, step.Step)
 }

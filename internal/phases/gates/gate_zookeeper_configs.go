@@ -27,7 +27,7 @@ var kraftOnlyAdvice = advice{"Only KRaft supports " + copyDisable + " and " + de
 
 func judgeZooKeeperConfigs(l *look) {
 	l.todo = kraftOnlyAdvice
-	// Without a quorum, the config cannot be removed until the revert has elected a controller.
+	// Before the takeover, Kafka rejects these configs. After the controllers have stopped, nobody can remove them.
 	if why := l.nothingToDrain(); why != "" {
 		l.pass("%s", why)
 		return
