@@ -324,8 +324,9 @@ func TestRestoration_KeepsJudgingTheRestOfTheBatch(t *testing.T) {
 	restored := func(ids ...int32) func(*fixture) {
 		return func(f *fixture) {
 			f.expect("the block", func(s status.Status) bool { return s.Blocked != nil && strings.Contains(s.Blocked.What, "restored") })
-			if b := fold(f.t, f.store).Blocked; !slices.Equal(b.Restored, ids) || f.stops("restore") != len(ids) || len(f.c.Serving()) != 6 {
-				f.t.Errorf("%d stops, serving %v: %+v", f.stops("restore"), f.c.Serving(), b)
+			// After a crash, a stop is not sent to a node that has already exited.
+			if b := fold(f.t, f.store).Blocked; !slices.Equal(b.Restored, ids) || f.stops("restore") > len(ids) || len(f.c.Serving()) != 6 {
+				f.t.Errorf("%d stops, serving %v: %+v\n%s", f.stops("restore"), f.c.Serving(), b, tail(f.store, 40))
 			}
 		}
 	}
