@@ -13,17 +13,17 @@ import (
 // metrics page.
 func TestReference_IsUpToDate(t *testing.T) {
 	for name, page := range map[string]string{
-		"configuration.md":     docgen.Configuration(),
-		"commands.md":          docgen.Commands(newRootCommand()),
-		"changes.md":           docgen.Changes(),
+		"configuration.md":  docgen.Configuration(),
+		"commands.md":       docgen.Commands(newRootCommand()),
+		"changes.md":        docgen.Changes(),
 		"change-request.md": docgen.ChangeRequest(),
-		"codes.md":             docgen.Codes(),
-		"gates.md":             docgen.Gates(),
-		"phases.md":            docgen.Phases(),
-		"quorum.md":            docgen.Quorum(),
-		"api.md":               apiPage(t),
-		"releases.md":          docgen.Releases(),
-		"log-lines.md":         docgen.LogLines(),
+		"codes.md":          docgen.Codes(),
+		"gates.md":          docgen.Gates(),
+		"phases.md":         docgen.Phases(),
+		"quorum.md":         docgen.Quorum(),
+		"api.md":            apiPage(t),
+		"releases.md":       docgen.Releases(),
+		"log-lines.md":      docgen.LogLines(),
 	} {
 		t.Run(name, func(t *testing.T) { docgen.Check(t, name, page, *update) })
 	}
