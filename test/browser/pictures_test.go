@@ -10,6 +10,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse/demo"
 )
 
@@ -30,7 +32,7 @@ func TestPictures(t *testing.T) {
 	if dir == "" {
 		t.Skip("runs in `make pictures`")
 	}
-	_, url := serveDemo(t, demo.Options{Clusters: demo.DefaultClusters, Speed: 2})
+	d, url := serveDemo(t, demo.Options{Clusters: demo.DefaultClusters, Speed: 2})
 	tab := browse(t, 1440, 1100)
 	open := func(path string, height int64) {
 		do(t, tab, chromedp.EmulateViewport(1440, height), chromedp.Navigate(url+path))
@@ -45,10 +47,9 @@ func TestPictures(t *testing.T) {
 	open("/plan?name="+demo.Name, 700)
 	screenshot(t, tab, filepath.Join(dir, "your-turn.png"))
 
+	awaitClusters(t, d, []string{"demo-payments"}, func(s status.Status) bool { return len(s.BrokersIn(cluster.KRaft)) > 7 })
 	open("/?name=demo-payments", 1100)
-	const hybrid = `!!document.querySelector(".ribbon [aria-current]")?.innerText.includes("hybrid")`
-	waitUntil(t, tab, "the second rolling restart has started", hybrid)
-	waitUntil(t, tab, "some brokers have restarted", rolling+` && document.querySelectorAll("a.tile.mode-kraft").length > 7`)
+	waitUntil(t, tab, "a broker restarts", rolling)
 	screenshot(t, tab, filepath.Join(dir, "working.png"))
 	open("/review?wave=3", 1100)
 	screenshot(t, tab, filepath.Join(dir, "wave.png"))
