@@ -62,7 +62,16 @@ func newEngine(t testing.TB) *engine {
 	if err != nil {
 		t.Fatal(err)
 	}
-	run := t.TempDir()
+	// t.TempDir contains the test's name, which can make the path of a socket too long.
+	run, err := os.MkdirTemp("", "engine")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := os.RemoveAll(run); err != nil {
+			t.Error(err)
+		}
+	})
 	e := &engine{t: t, run: run, socket: "unix://" + filepath.Join(run, "engine.sock"), cache: filepath.Join(cache, "hosts"), libs: filepath.Join(jars.Home, "libs")}
 	if err := os.MkdirAll(e.cache, 0o700); err != nil {
 		t.Fatal(err)
