@@ -177,12 +177,13 @@ func (e edited) create(ctx context.Context, prefix string, data []byte, as model
 
 func TestAnEditBetweenCheckAndRenameIsNotLost(t *testing.T) {
 	eachFiles(t, func(t *testing.T, on files) {
-		path := filepath.Join(t.TempDir(), "server.properties")
+		var path string
 		for name, edit := range map[string]func(){
 			"written in place": func() { put(t, path, "theirs\n", 0o600) },
 			"replaced":         func() { put(t, path+".new", "theirs\n", 0o600); _ = os.Rename(path+".new", path) },
 			"removed":          func() { _ = os.Remove(path) },
 		} {
+			path = filepath.Join(t.TempDir(), "server.properties")
 			put(t, path, "a=1\n", 0o640)
 			err := writeFile(t.Context(), edited{on, edit}, path, []byte("a=2\n"), WriteOptions{Expect: Expect{SHA256: Sum([]byte("a=1\n"))}})
 			var changed *ChangedError

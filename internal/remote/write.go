@@ -70,6 +70,10 @@ func (w *writing) run(ctx context.Context) error {
 	}
 	aside, err := w.aside(ctx, w.target, w.data, looks)
 	if err != nil {
+		// The attributes of a file that was just removed cannot be copied.
+		if changed, ok := errors.AsType[*ChangedError](w.stillMeets(ctx)); ok {
+			return changed
+		}
 		return err
 	}
 	if err := w.swap(ctx, aside); err != nil {
@@ -170,17 +174,21 @@ func (w *writing) aside(ctx context.Context, path string, data []byte, as model)
 
 // swap looks once more just before the rename: an edit in between must not be lost.
 func (w *writing) swap(ctx context.Context, aside string) error {
-	again, err := lookAt(ctx, w.on, w.target)
-	if err != nil {
-		return err
-	}
-	if _, err := w.meets(ctx, again); err != nil {
+	if err := w.stillMeets(ctx); err != nil {
 		return err
 	}
 	if err := cmp.Or(w.options.Confirmed(ctx), ctx.Err()); err != nil {
 		return err
 	}
 	return w.on.rename(ctx, aside, w.target)
+}
+
+func (w *writing) stillMeets(ctx context.Context) error {
+	again, err := lookAt(ctx, w.on, w.target)
+	if err == nil {
+		_, err = w.meets(ctx, again)
+	}
+	return err
 }
 
 // drop removes a file left aside. Nothing is said of one that was never made.
