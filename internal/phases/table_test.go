@@ -107,7 +107,7 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 	users := facts.Log{Image: kraftlog.Image{Scram: kraftlog.ScramHistory{Last: map[kraftlog.UserCredential]kraftlog.ScramWrite{{User: "app"}: {}}}}}
 	use("after a roll", doneOf(record.State{}, plan.Step{Kind: plan.Roll, Mode: cluster.KRaft, Done: []string{gates.SettingsInForce}}, facts.Snapshot{Log: facts.Known(users, "log", time.Now())}, cluster.Inventory{}))
 	use("the handover", restartorder.GatesBefore(record.State{}, plan.Step{Kind: plan.Znodes}))
-	use("the stop of the controllers", restartorder.WithStartupGates(plan.Plan{}, plan.Step{Kind: plan.StopControllers}))
+	use("the stop of the controllers", restartorder.GatesBefore(record.State{}, plan.Step{Kind: plan.StopControllers}))
 	use("a step that installs", []string{gates.VersionReached})
 	use("the last batch of load", []string{gates.OthersReady, gates.MetadataFits})
 	for name, used := range names {

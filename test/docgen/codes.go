@@ -69,7 +69,7 @@ func describeGateUsage(gate string) string {
 		if has(plan.Enter, gate) {
 			offered = append(offered, code(plan.Name))
 		}
-		if slices.ContainsFunc(plan.Steps, func(s catalog.Step) bool { return has(gatesBefore(plan, s), gate) }) {
+		if has(gatesBefore(plan), gate) {
 			before = append(before, code(plan.Name))
 		}
 		if slices.ContainsFunc(plan.Steps, func(s catalog.Step) bool { return has(s.Done, gate) }) {
@@ -96,7 +96,17 @@ func describeGateUsage(gate string) string {
 	return cmp.Or(strings.Join(out, " "), "migrator adds this gate to the steps and node plans that need it.")
 }
 
-// gatesBefore includes the gates that the service adds to an approved step.
-func gatesBefore(entry catalog.Plan, step catalog.Step) []string {
-	return restartorder.WithStartupGates(plan.Plan{Phase: entry.To, Revert: entry.Reverts()}, step.Step)
+// gatesBefore lists the gates before any step, including those that the service adds to an approved plan.
+func gatesBefore(entry catalog.Plan) (all []string) {
+	p := plan.Plan{Phase: entry.To, Revert: entry.Reverts()}
+	if p.Called() != entry.Name {
+		p.Of = entry.Name
+	}
+	for _, step := range entry.Steps {
+		p.Steps = append(p.Steps, step.Step)
+	}
+	for i := range p.Steps {
+		all = append(all, restartorder.PlannedGates(p, i)...)
+	}
+	return all
 }

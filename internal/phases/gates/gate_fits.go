@@ -10,7 +10,8 @@ import (
 const MetadataFits = "metadata-fits"
 
 var metadataFitsGate = safety(MetadataFits, "MIG160", "Every config, quota and ACL in ZooKeeper fits into a metadata record.",
-	"A value in ZooKeeper is too long for a metadata record.", judgeMetadataFits)
+	"A value in ZooKeeper is too long for a metadata record.", judgeMetadataFits).
+	with(Profile{ManualCheck: "no config value, quota name or ACL field in ZooKeeper is longer than 32,767 bytes; look at throttled replica lists first"})
 
 func judgeMetadataFits(l *look) {
 	l.todo = advice{"Each active controller would exit during the metadata migration, and the cluster would have no controller.",

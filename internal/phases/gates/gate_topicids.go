@@ -15,7 +15,8 @@ const TopicIDsStored = "topic-ids-stored"
 
 var topicIDsStoredGate = availability(TopicIDsStored, "MIG199", "ZooKeeper has the ID of every topic that has one on the brokers.",
 	"A topic's znode has lost its topic ID.", judgeTopicIDsStored).
-	with(Profile{Traits: ForbidsStops | ReadOnDemand})
+	with(Profile{Traits: ForbidsStops | ReadOnDemand,
+		ManualCheck: "if a tool has changed a topic with --zookeeper, `/brokers/topics/TOPIC` still has the topic_id that is in the replicas' partition.metadata files"})
 
 func judgeTopicIDsStored(l *look) {
 	l.todo = advice{"The next controller would assign a new ID, and the topic's replicas would reject it and stop replicating.",

@@ -99,21 +99,35 @@ func blocksISRRecovery(st plan.Step, snap facts.Snapshot) bool {
 	})
 }
 
-// GatesBefore returns the gates that must pass before a step. The last batch of a ZooKeeper-mode
-// rolling restart contains the controller, whose successor reads the znodes. The last batch of load
-// also requires every other broker to be ready, because the metadata migration starts as soon as it
-// registers.
+// GatesBefore returns the gates that must pass before a step of the running plan.
 func GatesBefore(s record.State, step plan.Step) []string {
 	if s.Uncommitted() && !step.Harmless() { // the approval may be days old
 		step.Before = slices.Concat(step.Before, catalog.Rechecked(s.Run.Plan.Called()))
 	}
+	var p plan.Plan
 	if s.Run != nil {
-		step.Before = WithStartupGates(s.Run.Plan, step)
+		p = s.Run.Plan
 	}
+	return stepGates(p, step, s.Pending)
+}
+
+// PlannedGates returns the gates before the step at index i, if the steps run in their order.
+func PlannedGates(p plan.Plan, i int) []string {
+	return stepGates(p, p.Steps[i], func(other plan.Step) bool {
+		return slices.ContainsFunc(p.Steps[i:], func(later plan.Step) bool { return later.ID == other.ID })
+	})
+}
+
+// stepGates returns a step's own gates, and those that are kept out of the plan so that approved
+// digests stay valid. The last batch of a ZooKeeper-mode rolling restart contains the controller,
+// whose successor reads the znodes. The last batch of load also requires every other broker to be
+// ready, because the metadata migration starts as soon as it registers.
+func stepGates(p plan.Plan, step plan.Step, pending func(plan.Step) bool) []string {
+	step.Before = withStartupGates(p, step)
 	if waitsForDualWrite(step) {
 		step.Before = append(slices.Clone(step.Before), gates.Drained)
 	}
-	if step.Kind == plan.DrillStep { // not in the plan, so that approved digests stay valid
+	if step.Kind == plan.DrillStep {
 		return append(slices.Clone(step.Before), gates.NoOtherDown)
 	}
 	if step.TakesOver() { // the hold may have lasted for days
@@ -122,30 +136,31 @@ func GatesBefore(s record.State, step plan.Step) []string {
 	if step.Kind == plan.StopControllers || step.Kind == plan.Znodes {
 		return append(slices.Clone(step.Before), gates.NoKRaftBroker)
 	}
-	if step.Kind != plan.Roll || s.Member() != nil {
+	if step.Kind != plan.Roll || p.Member != nil {
 		return step.Before
 	}
-	for _, other := range s.Run.Plan.Steps {
-		if other.Kind == plan.Roll && other.ID != step.ID && s.Pending(other) {
+	for _, other := range p.Steps {
+		if other.Kind == plan.Roll && other.ID != step.ID && pending(other) {
 			return step.Before
 		}
 	}
 	before := slices.Clone(step.Before)
-	if step.Rule == plan.ZooKeeperCtlLast && (!s.Runs(plan.RevertRole) || s.Run.Plan.Of != "") { // a revert of the migration has just elected a controller
+	if step.Rule == plan.ZooKeeperCtlLast && (!p.Is(plan.RevertRole) || p.Of != "") { // a revert of the migration has just elected a controller
 		before = append(before, gates.TopicIDsStored)
 	}
-	if s.Run.Plan.Called() == string(cluster.Load) {
+	if p.Called() == string(cluster.Load) {
 		before = append(before, gates.OthersReady)
 	}
-	if s.Run.Plan.Migrates() {
+	if p.Migrates() {
 		before = append(before, gates.MetadataFits)
 	}
 	return before
 }
 
-// WithStartupGates returns the step's gates, and those on the metadata that a node loads when it
-// starts. ScramReplay never holds a revert or a restoration.
-func WithStartupGates(p plan.Plan, step plan.Step) []string {
+// withStartupGates returns the step's gates, and those on the metadata that a node loads when it
+// starts. ScramReplay never holds a revert or a restoration. The restarts of load precede the takeover,
+// so no topic can have a KRaft-only config yet.
+func withStartupGates(p plan.Plan, step plan.Step) []string {
 	readsZooKeeper := step.Kind == plan.StopControllers || step.Kind == plan.Roll && step.Mode == cluster.ZKMigrating && p.Called() != string(cluster.Load)
 	if readsZooKeeper {
 		return append(slices.Clone(step.Before), gates.ZooKeeperConfigs)

@@ -14,7 +14,9 @@ func (w *writer) lookBack(gate string, _ plan.Step) ([]look, bool) {
 	t := w.tools
 	switch gate {
 	case gates.Drained:
-		return []look{{t.quorum("--status"), "note HighWatermark after all metadata changes have stopped"}, {t.zkGet("/migration"), "kraft_metadata_offset is at or past the noted HighWatermark"}}, true
+		return []look{{t.quorum("--status"), "note the current HighWatermark"}, {t.zkGet("/migration"), "kraft_metadata_offset is at or past the noted HighWatermark"}}, true
+	case gates.NoKRaftBroker:
+		return []look{{t.zk("ls", "/brokers/ids"), "lists every running broker. **Do not continue if one is missing,** because it is in KRaft mode. " + gates.StrandedImpact}}, true
 	case gates.StoresAgree:
 		return []look{{t.zk("ls", "/brokers/topics"), "exactly the topics in topics-before.txt"},
 			{t.zk("get", "/brokers/topics/TOPIC/partitions/0/state"), "for the most recently changed topics, leader, leader_epoch and isr match partitions-before.txt"}}, true

@@ -16,7 +16,7 @@ func (w *writer) lookBatch(gate string, s plan.Step) ([]look, bool) {
 	nodes := w.batch(s)
 	switch gate {
 	case gates.NoOtherDown:
-		return []look{{want: "every node except " + batchInWords(s) + " is running (see the commands under *Nodes*), apart from permanently stopped nodes"}}, true
+		return []look{{want: "every node that this step does not restart is running (see the commands under *Nodes*), apart from permanently stopped nodes"}}, true
 	case gates.BatchFile:
 		return w.hashes(s), true
 	case gates.Running:

@@ -115,6 +115,9 @@ func (w *writer) title() {
 	if len(p.Steps) == 0 {
 		w.para("There is nothing to do.")
 	}
+	if p.Revert {
+		w.para("**This runbook does not undo changes that were made after it was generated.** If a plan has restarted a node since then, generate it again. That needs only the command `migrator` and migrations.yaml, not the service.")
+	}
 	if w.afterControllers() {
 		w.para("No controller was running when this runbook was generated, so it assumes that an earlier revert stopped them. If they crashed instead, start them, wait for dual write, and generate the runbook again. Otherwise, changes that have not reached ZooKeeper are lost.")
 	}

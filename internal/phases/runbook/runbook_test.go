@@ -15,6 +15,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/restartorder"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata")
@@ -97,8 +98,8 @@ func TestEveryGateOfAPlanIsSomethingToLookAt(t *testing.T) {
 	for _, s := range scenes() {
 		w := &writer{in: s.input(t, "")}
 		w.tools = toolsOf(w.in.Migration)
-		for _, step := range w.in.Plan.Steps {
-			for _, gate := range append(slices.Clone(step.Before), step.Done...) {
+		for i, step := range w.in.Plan.Steps {
+			for _, gate := range slices.Concat(restartorder.PlannedGates(w.in.Plan, i), step.Done) {
 				info, _ := gates.Describe(gate)
 				looks := w.looks(gate, step)
 				if len(looks) == 0 || looks[0].want == info.Title {

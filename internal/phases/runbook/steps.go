@@ -39,9 +39,9 @@ func (w *writer) step(i int, s plan.Step) {
 	}
 	w.aroundBack(s)
 	w.aroundWait(s)
-	if len(s.Before) > 0 {
+	if before := restartorder.PlannedGates(w.in.Plan, i); len(before) > 0 {
 		w.para("**Before** (check immediately before the step):")
-		w.checks(restartorder.WithStartupGates(w.in.Plan, s), s)
+		w.checks(before, s)
 	}
 	w.actions(i, s)
 	if len(s.Done) > 0 {
