@@ -92,6 +92,11 @@ var decisionEvents = []event{
 		r.delayRepair(2 * lastingTrouble)
 		return r.scenario.plan == "load" && r.c.SetOversizedConfig("orders")
 	}},
+	{name: "kraft-only-config", class: otherEvent, apply: func(r *searchRun) bool {
+		r.delayRepair(2 * lastingTrouble)
+		// No gate can see a config that is set after a revert has stopped a node.
+		return !r.orders().Revert && r.c.SetKRaftOnlyConfig("orders")
+	}},
 	{name: "guards-deleted", class: otherEvent, apply: func(r *searchRun) bool { return r.c.DeleteScramGuards() }},
 	{name: "disk-unreadable", class: nodeEvent, apply: func(r *searchRun) bool { r.c.HideDisk(r.subject(), true); return true }},
 }

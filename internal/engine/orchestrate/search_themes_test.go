@@ -39,6 +39,7 @@ var searchThemes = []theme{
 	{"stop-controllers systemd-stop broker-roll", "stop-slow", "kill"},
 	{"broker-roll drill drain", "locked-out", "revert"},
 	{"hold load-roll", "config-oversized", "kill"},
+	{"broker-roll drill soak", "kraft-only-config", "revert kill takeover pause"},
 	{"member-soak", "guards-deleted", "scram-deleted"},
 	{"copy", "rehearsal", "pause kill"},
 }

@@ -93,8 +93,7 @@ func judgeWayBack(l *look) {
 	}
 	l.checkRevertPermissions()
 	l.checkChangeNotifications()
-	lg, _ := peek(l, l.v.Snapshot.Log) // other gates report an unreadable log
-	l.checkKRaftOnlyConfigs(lg.Image)
+	l.checkKRaftOnlyConfigs()
 }
 
 const (

@@ -1,11 +1,11 @@
 package gates
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"migrator/internal/base/sanitize"
-	"migrator/internal/kafka/kraftlog"
 )
 
 // ZooKeeperConfigs holds the steps after which a broker would read topic configs from ZooKeeper.
@@ -27,20 +27,18 @@ var kraftOnlyAdvice = advice{"Only KRaft supports " + copyDisable + " and " + de
 
 func judgeZooKeeperConfigs(l *look) {
 	l.todo = kraftOnlyAdvice
-	// Before the takeover, Kafka rejects these configs. After the controllers have stopped, nobody can remove them.
-	if why := l.nothingToDrain(); why != "" {
-		l.pass("%s", why)
-		return
-	}
-	if lg, ok := use(l, "metadata log", l.v.Snapshot.Log); ok {
-		l.checkKRaftOnlyConfigs(lg.Image)
-		l.pass("no topic has a config that only KRaft supports")
-	}
+	l.checkKRaftOnlyConfigs()
+	l.pass("%s", cmp.Or(l.nothingToDrain(), "no topic has a config that only KRaft supports"))
 }
 
-func (l *look) checkKRaftOnlyConfigs(image kraftlog.Image) {
+func (l *look) checkKRaftOnlyConfigs() {
+	// Before the takeover, Kafka rejects these configs. After the controllers have stopped, nobody can remove them.
+	if l.nothingToDrain() != "" {
+		return
+	}
+	lg, _ := use(l, "metadata log", l.v.Snapshot.Log)
 	var found []string
-	for topic, configs := range image.TopicConfigs {
+	for topic, configs := range lg.Image.TopicConfigs {
 		for _, key := range []string{copyDisable, deleteOnDisable} {
 			if strings.EqualFold(strings.TrimSpace(configs[key]), "true") {
 				found = append(found, "topic "+sanitize.Line(topic)+" has "+key+"=true")

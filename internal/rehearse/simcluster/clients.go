@@ -43,6 +43,11 @@ func (c *Cluster) SetTopic(name, key, value string) (exists, hasController bool)
 	if c.acting() == byNobody || t == nil {
 		return t != nil, c.acting() != byNobody
 	}
+	c.setTopic(t, key, value)
+	return true, true
+}
+
+func (c *Cluster) setTopic(t *topic, key, value string) {
 	if key == markerKey {
 		t.marker = value
 	} else {
@@ -55,7 +60,6 @@ func (c *Cluster) SetTopic(name, key, value string) (exists, hasController bool)
 	if c.acting() == byQuorum {
 		c.quorum.record()
 	}
-	return true, true
 }
 
 // Election is the result of a preferred leader election for one partition.

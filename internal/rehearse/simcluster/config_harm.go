@@ -47,7 +47,7 @@ func (c *Cluster) applyConfigs(n *node) {
 	}
 	n.keptHours = configs.retentionHours
 	for _, t := range c.topics {
-		if t.settings["remote.log.copy.disable"] == "true" && n.proc.mode != cluster.KRaft {
+		if t.settings[kraftOnlyKey] == "true" && n.proc.mode != cluster.KRaft {
 			c.violate(RuleAvailability, "broker %d would exit at a topic config that only KRaft supports", n.ID)
 		}
 		if t.minISRFromFile && t.minISR != configs.minISR {
@@ -99,6 +99,20 @@ func (c *Cluster) usesQuorum(id int32) bool {
 	defer c.still()()
 	n := c.nodes[id]
 	return n.broker() && n.serves() && !n.proc.stopping && c.acting() == byQuorum
+}
+
+const kraftOnlyKey = "remote.log.copy.disable"
+
+// SetKRaftOnlyConfig gives a topic a config with which no broker starts in ZooKeeper mode, until
+// Restore. It reports false if no KRaft controller is active, because only those accept it.
+func (c *Cluster) SetKRaftOnlyConfig(name string) bool {
+	defer c.hold()()
+	if c.acting() != byQuorum {
+		return false
+	}
+	c.env.kraftOnly = c.topics[name]
+	c.setTopic(c.env.kraftOnly, kraftOnlyKey, "true")
+	return true
 }
 
 const oversizedKey = "leader.replication.throttled.replicas"

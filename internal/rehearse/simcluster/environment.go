@@ -14,6 +14,7 @@ import (
 type environment struct {
 	oversized   string // the topic of SetOversizedConfig
 	oversizedAt time.Time
+	kraftOnly   *topic // the topic of SetKRaftOnlyConfig
 	nextStop    Fate
 	trace       requestTrace
 	creating    bool      // clients create topics, and dual write is slow
@@ -187,6 +188,9 @@ func (c *Cluster) Restore() {
 	defer c.hold()()
 	if disk := c.env.unmounted; disk.id != 0 {
 		c.nodes[disk.id].meta = &disk.meta
+	}
+	if t := c.env.kraftOnly; t != nil {
+		c.setTopic(t, kraftOnlyKey, "false")
 	}
 	c.env, c.driver.loses = environment{created: c.env.created, trace: c.env.trace}, false
 	for _, cfg := range c.cfg.Nodes {
