@@ -47,7 +47,7 @@ func revertPlan() *status.Plan {
 	one := int32(1)
 	p := &status.Plan{ExpectedSeconds: 130, Name: "back-to-initial", Phase: cluster.Initial, Digest: "5d1c", Revert: true, Approval: true, Steps: []status.StepView{
 		{State: "planned", Step: plan.Step{ID: "follow", Kind: plan.Follow, Sentence: "wait until every broker follows", Undo: "none"}},
-		{State: "planned", Step: plan.Step{ID: "roll-broker-1", Kind: plan.Roll, Sentence: "restart broker 1 with its original file", Batch: []int32{1}, Impact: []string{"scratch-0"}, Expected: ptr(130.0), Undo: "the migration begins anew",
+		{State: "planned", Step: plan.Step{ID: "roll-broker-1", Kind: plan.Roll, Sentence: "restart broker 1 with its original file", Batch: []int32{1}, Impact: []string{"scratch-0"}, Expected: ptr(130.0), Undo: "migrate again",
 			Actions: []plan.Action{{ID: "stop-1", Kind: plan.Stop, Node: &one, Argv: []string{"systemctl", "stop", "kafka"}}, {ID: "start-1", Kind: plan.Start, Node: &one, Argv: []string{"systemctl", "start", "kafka"}}}, Warnings: []string{"Lost with it: <a line>."}}}}}
 	waitingStatus().Summarize(p, now)
 	return p

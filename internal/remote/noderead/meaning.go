@@ -33,7 +33,7 @@ func Lines() []Line {
 		{WaitsForControllers, "Still waiting for all controller nodes ready to begin the migration. Not ready due to: No registration found for controller 3001",
 			"A controller is down, not registered, or running with migration disabled.", "Start it, or correct its properties file."},
 		{WaitsForBrokers, "Still waiting for ZK brokers [9] found in metadata to register with KRaft",
-			"The metadata migration waits until every broker in a replica assignment, including dead ones, is in migration mode.", "No action is needed if `load` has not restarted the broker yet. If the broker is dead, start it or reassign its partitions."},
+			"The metadata migration waits until every broker in a replica assignment, including dead ones, is in migration mode.", "No action is needed if `load` has not restarted the broker yet, or for broker 2147483647, with which migrator holds the takeover. If another broker is dead, start it or reassign its partitions."},
 		{WaitsForBrokers, "No brokers are known to KRaft, waiting for brokers to register",
 			"No broker is running in migration mode yet.", "No action is needed during the rolling restart."},
 		{WithoutTransactions, "Caution! Enabled ZooKeeper migration without metadata transactions support",
