@@ -10,6 +10,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 )
 
@@ -62,18 +63,21 @@ type nodeError struct {
 // its process follows: either can be the cause.
 func newErrors(in *Input, nodes []int32, since time.Time) []nodeError {
 	var all []nodeError
+	lastError := map[int32]time.Time{}
 	for _, id := range nodes {
 		logged, _ := in.Snapshot.Errors[id].Get()
 		for _, e := range logged {
 			if e.First.After(since) {
-				all = append(all, nodeError{e, id})
+				all, lastError[id] = append(all, nodeError{e, id}), phases.Latest(lastError[id], e.Last)
 			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b nodeError) int { return a.First.Compare(b.First) })
 	lasting := slices.IndexFunc(all, func(e nodeError) bool {
 		running, _ := in.Snapshot.Running[e.node].Get()
-		return !running || e.Last.Sub(e.First) > noticeAfter && in.Snapshot.Errors[e.node].Begun().Sub(e.Last) < errorRepeats
+		ended := !running && lastError[e.node].Sub(e.Last) < noticeAfter
+		persists := e.Last.Sub(e.First) > noticeAfter && in.Snapshot.Errors[e.node].Begun().Sub(e.Last) < errorRepeats
+		return ended || persists
 	})
 	if lasting > 0 && all[lasting].Text != all[0].Text {
 		return []nodeError{all[0], all[lasting]}

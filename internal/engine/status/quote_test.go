@@ -22,7 +22,9 @@ func TestNewErrors_ReturnsTheFirstAndOneThatLasts(t *testing.T) {
 		"only an old error":           {[]facts.LoggedError{old}, true, nil},
 		"a cause and its consequence": {[]facts.LoggedError{old, once, repeated}, true, []string{"once", "repeated"}},
 		"the first error lasts":       {[]facts.LoggedError{repeated, logged("later", 20, 1)}, true, []string{"repeated"}},
-		"the process has ended":       {[]facts.LoggedError{once, repeated}, false, []string{"once"}},
+		"the process has ended":       {[]facts.LoggedError{once, logged("exit", 29, 29)}, false, []string{"once"}},
+		// Two new controllers race to create /migration, and the loser logs NodeExists.
+		"the process survived the first error": {[]facts.LoggedError{once, logged("cause", 10, 10), logged("exit", 10, 10)}, false, []string{"once", "cause"}},
 	} {
 		var in Input
 		in.Snapshot = facts.Snapshot{Running: map[int32]facts.Fact[bool]{1: facts.Known(tt.running, "test", now)},
