@@ -56,7 +56,7 @@ func TestChanges_AreKafkasOwnOrInTheTable(t *testing.T) {
 			return slices.ContainsFunc(a.status().Commands(), func(act status.Act) bool { return strings.HasPrefix(act.CLI, "migrator node accept") })
 		})
 		t.Log(a.run("status", a.name))
-		a.reviewAndApprove("accept the edited", "node", "accept", a.name)
+		a.reviewAndApprove("Accept the edited", "node", "accept", a.name)
 		a.until("the cleanup is offered", 2*time.Minute, func() bool {
 			s := a.status()
 			return s.RunStatus == status.NeedsApproval && *s.Phase == cluster.Finalize
