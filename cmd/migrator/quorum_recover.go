@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config/secrets"
 	"migrator/internal/configgen"
 	"migrator/internal/datadir/journal"
@@ -272,12 +273,12 @@ func (r *repair) requireApproval(p recovery.Plan) (recovery.Plan, error) {
 		}
 		fmt.Fprintln(r.cmd.ErrOrStderr(), "\nType each sentence only if it is true. Any other input cancels the plan.")
 		for _, sentence := range p.Sentences {
-			if err := promptLine(r.cmd, "\n  "+sentence+"\n> ", func(typed string) bool { return recovery.Confirms(typed, sentence) }); err != nil {
+			if err := promptFor(r.cmd, sentence, func(typed string) bool { return recovery.Confirms(typed, sentence) }); err != nil {
 				return p, err
 			}
 		}
 		verb, name := r.finalVerb(), r.target.cluster.Name
-		if err := promptLine(r.cmd, "\n  "+verb+" "+name+"\n> ", func(typed string) bool { return confirmsVerb(typed, verb, name) }); err != nil {
+		if err := promptFor(r.cmd, verb+" "+name, func(typed string) bool { return confirmsVerb(typed, verb, name) }); err != nil {
 			return p, err
 		}
 		r.digest, r.confirmed = p.Digest, p.Sentences
@@ -295,6 +296,12 @@ func (r *repair) requireApproval(p recovery.Plan) (recovery.Plan, error) {
 		}
 	}
 	return p, nil
+}
+
+// promptFor shows the text to type on a line of its own, unwrapped, so that it can be copied.
+func promptFor(cmd *cobra.Command, text string, accepts func(typed string) bool) error {
+	fmt.Fprintf(cmd.ErrOrStderr(), "\n  %s\n", sanitize.Line(text))
+	return promptLine(cmd, ">", accepts)
 }
 
 // confirmsVerb also accepts the older name of rejoin.
