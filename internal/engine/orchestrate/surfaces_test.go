@@ -80,7 +80,7 @@ func sweepMoment(t *testing.T, at stage, fault string) {
 		}
 	}
 	if s := look(0); s.Story.Problem == gates.Elections { // no controller saw the restart, and the advice is to repeat it
-		c.Crash(s.Step.Batch[0], false)
+		c.StopByHand(s.Step.Batch[0])
 		time.Sleep(12 * time.Second)
 		c.Repair(s.Step.Batch[0])
 		look(time.Minute)

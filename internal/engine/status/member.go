@@ -54,6 +54,11 @@ func unlistedCanWait(in *Input) bool {
 
 func (in *Input) reverts() bool { return in.State.Runs(plan.RevertRole) }
 
+// restoresInRevert reports that a revert is suspended while a node gets its previous state back.
+func (in *Input) restoresInRevert() bool {
+	return in.State.Restoring() && in.State.Suspended.Run.Plan.Revert
+}
+
 // pendingPhase is the phase whose plan continues, or is offered, after a plan for one broker.
 func pendingPhase(s record.State) cluster.Phase {
 	if s.Suspended != nil && s.Suspended.Run != nil {

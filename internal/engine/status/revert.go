@@ -67,7 +67,7 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 	switch {
 	case in.reverts():
 		return r.with(RevertInProgress, revertProgress(in))
-	case in.State.Restoring() && in.State.Suspended.Run.Plan.Revert:
+	case in.restoresInRevert():
 		return r.with(RevertInProgress, "it continues after the restoration and a retry")
 	case in.State.Phase == "" && in.Snapshot.Ended():
 		return r.with(RevertUnavailable, "the migration is past the point of no return")

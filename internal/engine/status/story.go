@@ -120,7 +120,7 @@ func tell(in Input, s Status, detected []Problem) Story {
 	if len(causes) > 0 {
 		out.More = len(causes) - 1
 	}
-	if in.reverts() {
+	if in.reverts() || in.restoresInRevert() {
 		out.Back, out.Headline = true, revertPrefix+uncapitalize(out.Headline)
 	}
 	return out
