@@ -279,7 +279,7 @@ func (m *metadataLab) checkAfterCopy(ctx context.Context, t *testing.T, log *kaf
 		t.Errorf("retention.ms of orders-3 is %q in the log", got)
 	}
 	minISR, err := m.brokers.MinISR(ctx, []string{"orders-3"})
-	if err != nil || minISR["orders-3"] != (kafkaread.TopicMinISR{Replicas: 2}) {
+	if err != nil || minISR["orders-3"] != (kafkaread.TopicMinISR{Replicas: 2, FromFile: true}) {
 		t.Errorf("min.insync.replicas %v, %v", minISR, err)
 	}
 	if moves, err := m.brokers.Reassignments(ctx); err != nil || len(moves) != 0 {
