@@ -27,14 +27,14 @@ var kraftOnlyAdvice = advice{"Only KRaft supports " + copyDisable + " and " + de
 
 func judgeZooKeeperConfigs(l *look) {
 	l.todo = kraftOnlyAdvice
-	l.checkKRaftOnlyConfigs()
-	l.pass("%s", cmp.Or(l.nothingToDrain(), "no topic has a config that only KRaft supports"))
+	l.pass("%s", cmp.Or(l.checkKRaftOnlyConfigs(), "no topic has a config that only KRaft supports"))
 }
 
-func (l *look) checkKRaftOnlyConfigs() {
+// checkKRaftOnlyConfigs returns the reason if the check does not apply.
+func (l *look) checkKRaftOnlyConfigs() string {
 	// Before the takeover, Kafka rejects these configs. After the controllers have stopped, nobody can remove them.
-	if l.nothingToDrain() != "" {
-		return
+	if why := l.nothingToDrain(); why != "" {
+		return why
 	}
 	lg, _ := use(l, "metadata log", l.v.Snapshot.Log)
 	var found []string
@@ -52,4 +52,5 @@ func (l *look) checkKRaftOnlyConfigs() {
 		}
 		l.bad(text, "%s, with which no broker can start in ZooKeeper mode", text)
 	}
+	return ""
 }
