@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
@@ -15,6 +16,13 @@ import (
 // the service was killed. The command is never sent again here, because other nodes may have
 // failed since its gates passed. The error is nil if the node has stopped or is stopping.
 func (e *Executor) requireStopping(ctx context.Context, t Task, n config.Node, node remote.Node, lost bool) (Result, error) {
+	// No exit confirms the command if the node was already down. Wait until the command
+	// can no longer begin, or it could stop the node after its next start.
+	if ran, _ := t.Snapshot.Running[n.ID].Get(); lost && !ran {
+		if err := sleep.For(ctx, doubtLimit); err != nil {
+			return Result{}, err
+		}
+	}
 	err := await(ctx, n, node, false, doubtLimit)
 	if !errors.Is(err, errUnmoved) {
 		return Result{}, err

@@ -61,6 +61,7 @@ func TestSearch_CasesThatOnceFailed(t *testing.T) {
 		"retry rejects the package's file":               "install-roll/1/denied@install-1:chmod#1",
 		"half a batch holds a failover":                  "adaptive-batch/7/file-edited,updates-dropped",
 		"restored file keeps the package's owner":        "install-roll/1/unconfirmed@install-1:write-broker-1.properties#1",
+		"late stop hits a restored broker":               "restore-load/1/late@stop-1:stop#1",
 		"an election finalizes first":                    "controller-roll/1/flag-removed,states-lost",
 	} {
 		t.Run(what, func(t *testing.T) {

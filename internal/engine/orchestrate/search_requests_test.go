@@ -27,9 +27,11 @@ func isTransient(request string, fate simcluster.Fate) bool {
 	return inTransaction || inForeground || fate == simcluster.Misreported
 }
 
-// requireNoOperator applies to a case whose only event is a transient fault.
+// requireNoOperator applies to a case whose only event is a transient fault. The block
+// that ends a restoration is due to the scenario's rejected change, not to the fault.
 func (r *searchRun) requireNoOperator(c searchCase, b *record.Blocked) {
-	if b != nil && !b.Automatic() && len(c.events) == 1 && c.events[0].transient {
+	needsOperator := b != nil && !b.Automatic() && (r.scenario.exitsIn == "" || len(b.Restored) == 0)
+	if needsOperator && len(c.events) == 1 && c.events[0].transient {
 		r.c.Violate(simcluster.RuleProgress, "a transient fault needs an operator: %s", b.What)
 	}
 }
