@@ -234,7 +234,8 @@ func (r *chartRun) crashLoop() {
 		r.kubectl("set", "env", "statefulset/kafka-broker", "--containers", r.container, change)
 	}
 	setEnv("JAVA_TOOL_OPTIONS=-XX:NoSuchOption")
-	s := r.drive(8*time.Minute, blockedIn(plan.NodeRestore)) // the pod also fails with its previous configs
+	// The step is blocked until its restoration starts, and the pod also fails with its previous configs.
+	s := r.driveWith(8*time.Minute, blockedIn(plan.NodeRestore), func(status.Status) {})
 	if !strings.Contains(s.Detail, "(exit code 1)") || !strings.Contains(s.Detail, "Could not create the Java Virtual Machine") {
 		r.t.Errorf("the status lacks the container's exit code or its output: %s", s.Detail)
 	}
