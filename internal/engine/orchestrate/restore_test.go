@@ -110,6 +110,29 @@ func TestRestoration_ReturnsANodeThatExits(t *testing.T) {
 	}
 }
 
+// No command runs in a pod whose container keeps failing.
+func TestRestoration_LeavesUnreadableLogDirectoriesToTheStartGuard(t *testing.T) {
+	t.Parallel()
+	for _, replicas := range []int{3, 1} {
+		topics := []simcluster.Topic{{Name: "orders", Partitions: 6, Replicas: replicas, MinISR: 1}}
+		simulate(t, simcluster.Options{Topics: topics}, func(f *fixture) {
+			f.reach(isOffered("hybrid"))
+			before := f.stateOfNode(1)
+			f.c.RejectChanges(1)
+			f.afterStart(1, func() { f.c.HideDisk(1, true) })
+			f.reach(restoring)
+			if replicas == 1 {
+				if time.Sleep(10 * time.Minute); f.c.Serves(1) || !restoring(f.m.Status()) {
+					t.Fatal("the only replica was started although its data was not seen")
+				}
+				f.c.HideDisk(1, false)
+				f.expect("the end of the restoration", func(s status.Status) bool { return !restoring(s) })
+			}
+			f.expectRestored(1, before)
+		})
+	}
+}
+
 func TestRestoration_AllowsARevert(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"load", "hybrid"} {

@@ -99,10 +99,11 @@ func (b restoreBuilder) previousFile(n config.Node) (facts.File, error) {
 	snap := b.In.Snapshot
 	write := b.failed.Actions[slices.IndexFunc(b.failed.Actions, func(a plan.Action) bool { return a.Kind == plan.Write && *a.Node == n.ID })]
 	now, read := snap.Files[n.ID].Fresh(b.state.Run.LastEffect).Get()
-	emptied, known := gates.Emptied(snap, n.ID)
+	// The log directories of a failing pod are unreadable until it is stopped. The start guard then decides.
+	emptied, _ := gates.Emptied(snap, n.ID)
 	switch {
-	case !read || !known:
-		return now, fmt.Errorf("the files of %s cannot be read", n.Name())
+	case !read:
+		return now, fmt.Errorf("the properties file of %s cannot be read", n.Name())
 	case now.SHA256 != write.After && now.SHA256 != write.Before:
 		return now, fmt.Errorf("the properties file of %s was edited", n.Name())
 	case emptied: // in a ZooKeeper mode, the broker would start without its records
