@@ -74,6 +74,10 @@ func migrateChart(t *testing.T, layout string) {
 	r.restartService()
 	r.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval })
 
+	if layout == "variables" { // it is the faster one
+		r.driveEvicting(atRest(cluster.Load))
+		r.crashLoop()
+	}
 	r.driveEvicting(atRest(cluster.DualWrite))
 	if _, err := r.cli(r.podCommand("node-release")...); err == nil || !strings.Contains(err.Error(), "process.roles") {
 		t.Fatalf("node-release before the chart is updated: %v", err)
@@ -87,10 +91,6 @@ func migrateChart(t *testing.T, layout string) {
 		if mode := r.mode(fmt.Sprint("kafka-broker-", i)); mode != "zookeeper.connect" {
 			t.Errorf("broker %d has %q after the revert", i, mode)
 		}
-	}
-	if layout == "variables" { // it is the faster one
-		r.drive(10*time.Minute, atRest(cluster.Load))
-		r.crashLoop()
 	}
 	r.driveEvicting(atRest(cluster.DualWrite))
 	if plan := r.migrator(0, "plan", "payments", "--phase", "finalize"); !strings.Contains(plan, "num.partitions") {
