@@ -134,6 +134,24 @@ func TestSoak_BrokerFailuresPauseATolerantSoakAndAreEvidence(t *testing.T) {
 	})
 }
 
+func TestSoak_DetailSaysWhatPausesTheClock(t *testing.T) {
+	inSoak(t, simcluster.Options{Soak: time.Hour}, nil, func(b *fixture) {
+		b.c.Failover()
+		paused := 0
+		for range 60 {
+			time.Sleep(time.Second)
+			if s := b.m.Status(); s.Soak.PausedBecause != nil {
+				if paused++; strings.Contains(s.Detail, "all gates pass") {
+					b.t.Fatalf("the detail is %q, but the clock is paused: %s", s.Detail, *s.Soak.PausedBecause)
+				}
+			}
+		}
+		if paused == 0 {
+			b.t.Error("the election did not pause the clock")
+		}
+	})
+}
+
 func TestSoak_KeepsThePolicyThatItWasApprovedWith(t *testing.T) {
 	inSoak(t, simcluster.Options{Soak: 90 * time.Second}, strict, func(b *fixture) {
 		b.end()

@@ -258,6 +258,8 @@ func openDetail(in Input, step plan.Step) string {
 		return " (" + strings.Join(in.Busy, ", ") + ")"
 	case step.Kind == plan.SoakEnd && in.Clock.PausedBecause == "" && in.Judgement.Set(phases.SoakSet).Passing:
 		return fmt.Sprintf(" (%s of %s)", in.Clock.Elapsed.Round(time.Second), in.Clock.Target(in.State.Run.Plan))
+	case step.Kind == plan.SoakEnd && in.Clock.PausedBecause != "" && in.Judgement.Set(gates.StepKey(step.ID, "done")).Passing:
+		return "; waiting: " + in.Clock.PausedBecause
 	case in.Decision.Verb == phases.Wait && in.Decision.Why != "":
 		return "; waiting: " + in.Decision.Why
 	default:
