@@ -208,9 +208,9 @@ func (op *operator) seesCertificates() {
 func TestSecuredClustersThereAndBack(t *testing.T) {
 	nightly(t)
 	t.Parallel()
+	// One at a time: beside two other clusters with their clients, the check of the logins times out.
 	for _, p := range securedKinds() {
 		t.Run(strings.ReplaceAll(p.name, " ", "-"), func(t *testing.T) {
-			t.Parallel()
 			began := time.Now()
 			kind := p.of(t)
 			op, r := kind.start(t)
