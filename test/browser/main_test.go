@@ -158,17 +158,21 @@ func submit(t *testing.T, tab context.Context, button string) {
 	}
 }
 
-// waitUntil polls a JavaScript expression until it is true.
+// waitUntil polls a JavaScript expression until it is true. An evaluation fails while the tab navigates.
 func waitUntil(t *testing.T, tab context.Context, description, expression string) {
 	t.Helper()
 	timeout := time.After(90 * time.Second)
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	for !evalJS[bool](t, tab, expression) {
+	for {
+		holds, err := chromedp.Run(tab, chromedp.Evaluate[bool](expression))
+		if err == nil && holds {
+			return
+		}
 		select {
 		case <-tick.C:
 		case <-timeout:
-			t.Fatalf("%s: timed out after 90 s; page text:\n%s", description, evalJS[string](t, tab, `document.body.innerText.slice(0, 1500)`))
+			t.Fatalf("%s: timed out after 90 s (last error: %v); page text:\n%s", description, err, evalJS[string](t, tab, `document.body.innerText.slice(0, 1500)`))
 		}
 	}
 }
