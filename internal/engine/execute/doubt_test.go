@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"migrator/internal/config"
 	"migrator/internal/engine/permit"
@@ -73,6 +74,33 @@ func TestStop_IsSentOnlyOnceAndOnlyWithAPermit(t *testing.T) {
 			res, err := h.on().Do(t.Context(), do)
 			if !errors.Is(err, ErrNotBegun) || res.MayArrive != tt.mayArrive || !h.runs {
 				t.Errorf("%s: %+v, %v; the node received %v", name, res, err, h.heard)
+			}
+		})
+	}
+}
+
+func TestStop_OutlastsACommandWithoutAResponse(t *testing.T) {
+	roll := task(plan.Stop, "stop", "isr-full")
+	afterCrash, revert := roll, task(plan.Stop, "stop")
+	afterCrash.Permit, revert.Permit = nil, nil
+	for name, tt := range map[string]struct {
+		task  Task
+		host  *host
+		waits bool
+	}{
+		"response received": {roll, &host{runs: true}, false},
+		"response lost":     {roll, &host{runs: true, breaks: map[string][]error{"stop": {lostAfter}}}, true},
+		"service killed":    {afterCrash, &host{}, true},
+		"no start follows":  {revert, &host{}, false},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			if tt.task.Permit != nil {
+				tt.task.Permit = granted()
+			}
+			begun := time.Now()
+			_, err := tt.host.on().Do(t.Context(), tt.task)
+			if took := time.Since(begun); err != nil || took >= doubtLimit != tt.waits {
+				t.Errorf("%s: %v after %s", name, err, took)
 			}
 		})
 	}

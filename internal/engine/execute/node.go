@@ -38,6 +38,12 @@ func (e *Executor) stop(ctx context.Context, t Task) (res Result, err error) {
 		logged := newestError(ctx, t, n, node)
 		defer func() { res.Logged = logged }()
 	}
+	sent, lost := time.Now(), false
+	defer func() {
+		if err == nil && (lost || t.Permit == nil) {
+			err = outwaitStop(ctx, t, sent)
+		}
+	}()
 	limited, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
 	if (n.Role == cluster.Controller || t.Member != nil) && downAlready(limited, n, node) {
@@ -54,10 +60,11 @@ func (e *Executor) stop(ctx context.Context, t Task) (res Result, err error) {
 	if err != nil {
 		return Result{}, err
 	}
-	baseline, lost := func() *facts.Drill { return nil }, false
+	baseline := func() *facts.Drill { return nil }
 	if t.Permit != nil {
 		baseline = e.watchFailover(limited, t, n)
 		lost, err = sendStop(limited, t.Permit, triesFor(t), node, n, t.Action)
+		sent = time.Now()
 	}
 	if notStarted := new(remote.NotStartedError); errors.As(err, &notStarted) {
 		return Result{}, notBegun(t, err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
@@ -12,17 +13,20 @@ import (
 	"migrator/internal/remote/noderead"
 )
 
+// outwaitStop returns when a stop command that was sent without a response can no longer begin. An
+// exit does not confirm the command, because the node may have failed by itself. The command would
+// then stop the node after its next start.
+func outwaitStop(ctx context.Context, t Task, sent time.Time) error {
+	if t.Step.Kind == plan.StopControllers { // no start follows, and the cluster is without a controller
+		return nil
+	}
+	return sleep.For(ctx, doubtLimit-time.Since(sent))
+}
+
 // requireStopping is for a stop command whose end was not seen: its connection was lost, or
 // the service was killed. The command is never sent again here, because other nodes may have
 // failed since its gates passed. The error is nil if the node has stopped or is stopping.
 func (e *Executor) requireStopping(ctx context.Context, t Task, n config.Node, node remote.Node, lost bool) (Result, error) {
-	// No exit confirms the command if the node was already down. Wait until the command
-	// can no longer begin, or it could stop the node after its next start.
-	if ran, _ := t.Snapshot.Running[n.ID].Get(); lost && !ran {
-		if err := sleep.For(ctx, doubtLimit); err != nil {
-			return Result{}, err
-		}
-	}
 	err := await(ctx, n, node, false, doubtLimit)
 	if !errors.Is(err, errUnmoved) {
 		return Result{}, err
