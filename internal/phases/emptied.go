@@ -22,7 +22,16 @@ func PermitStart(s record.State, step plan.Step, start plan.Action, in Situation
 	firstTry := tried.Tries <= 1 && tried.Failures == 0 && !s.Run.ResumedAt.After(stop.Ended)
 	justStopped := stop.Succeeded() && now.Sub(stop.Ended) <= in.StepTimeout
 	hadData := !stop.Unclean && !slices.Contains(s.Run.Baseline.Down, id) || gates.DataConfirmed(s.Accepted, in.Snapshot, id)
-	return gates.StartPermit{Replicated: isReplicated(s, step, in.Snapshot, id), Trusted: firstTry && justStopped && hadData}
+	permit := permitByReplicas(s, step, in.Snapshot, id)
+	permit.Trusted = permit.Trusted || firstTry && justStopped && hadData
+	return permit
+}
+
+// permitByReplicas is what the other replicas allow. A restoration never starts an empty broker: the
+// missing volume may be why it failed, and it would replicate onto the mount point.
+func permitByReplicas(s record.State, step plan.Step, snap facts.Snapshot, id int32) gates.StartPermit {
+	replicated := isReplicated(s, step, snap, id)
+	return gates.StartPermit{Replicated: replicated && !s.Restoring(), Trusted: replicated}
 }
 
 func stopOf(s record.State, step plan.Step, id int32) record.ActionState {
@@ -79,7 +88,7 @@ func WithoutUnsafeStarts(d Decision, s record.State, in Situation, now time.Time
 			return false
 		}
 		if !in.Snapshot.Begun.Before(Latest(s.Run.LastEffect, s.Run.ResumedAt)) {
-			held = dataBlock(d.Step, in.Snapshot, n.ID, known)
+			held = dataBlock(s, d.Step, in.Snapshot, n.ID, known)
 		}
 		return true
 	})
@@ -110,20 +119,23 @@ func HoldsStart(s record.State, snap facts.Snapshot, id int32) bool {
 	if !blockedForData(s) || !slices.Contains(s.Left(step.Batch), id) {
 		return false
 	}
-	return !gates.StartPermit{Replicated: isReplicated(s, step, snap, id)}.Allows(gates.Emptied(snap, id))
+	return !permitByReplicas(s, step, snap, id).Allows(gates.Emptied(snap, id))
 }
 
 func blockedForData(s record.State) bool {
 	return s.Blocked != nil && s.Blocked.Ends == record.EndsWithData
 }
 
-func dataBlock(step plan.Step, snap facts.Snapshot, id int32, readable bool) Decision {
+func dataBlock(s record.State, step plan.Step, snap facts.Snapshot, id int32, readable bool) Decision {
 	found, todo := fmt.Sprintf("a log directory of broker %d has no meta.properties", id), gates.EmptyDiskAction(snap, id)
 	if !readable {
 		found = fmt.Sprintf("the log directories of broker %d cannot be read (%s)", id, snap.Meta[id].Cause())
 		todo = "Make the log directories readable, or check that the broker still has its data and start it manually."
 	}
 	why := found + ", and the broker may be the last in-sync replica of a partition"
+	if isReplicated(s, step, snap, id) {
+		why, todo = found+", and a restoration does not start an empty broker", "Mount the broker's volumes. If its data is lost, abandon the restoration and replace the disk."
+	}
 	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: why, ToDo: todo, Ends: record.EndsWithData},
 		fmt.Sprintf("Broker %d may have an empty disk.", id), why)}
 }

@@ -33,7 +33,7 @@ func TestPermitStart_NeedsCurrentEvidence(t *testing.T) {
 		"failed start":        {stop: clean, start: record.ActionState{Tries: 1, Failures: 1}},
 		"disk confirmed":      {stop: unclean, override: "orders-0 on broker 3", want: trusted},
 		"outage accepted":     {stop: unclean, override: "orders-0"},
-		"led after the stop":  {stop: unclean, led: stopped.Add(time.Second), want: gates.StartPermit{Replicated: true}},
+		"led after the stop":  {stop: unclean, led: stopped.Add(time.Second), want: gates.StartPermit{Replicated: true, Trusted: true}},
 		"led before the stop": {stop: unclean, led: stopped.Add(-time.Second), override: "orders-0"},
 	} {
 		start := plan.Action{ID: "start-3", Kind: plan.Start, Node: new(int32(3))}

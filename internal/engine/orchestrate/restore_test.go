@@ -133,6 +133,40 @@ func TestRestoration_LeavesUnreadableLogDirectoriesToTheStartGuard(t *testing.T)
 	}
 }
 
+func TestRestoration_DoesNotStartABrokerThatTurnsOutEmpty(t *testing.T) {
+	t.Parallel()
+	topics := []simcluster.Topic{{Name: "orders", Partitions: 6, Replicas: 3, MinISR: 1}}
+	for _, diskIsLost := range []bool{false, true} {
+		simulate(t, simcluster.Options{Topics: topics}, func(f *fixture) {
+			f.reach(isOffered("hybrid"))
+			before := f.stateOfNode(1)
+			f.c.RejectChanges(1)
+			f.afterStart(1, func() { f.c.HideDisk(1, true) })
+			f.reach(restoring)
+			remount := f.c.WipeDisk(1)
+			f.c.HideDisk(1, false)
+			time.Sleep(10 * time.Minute)
+			s := f.m.Status()
+			if f.c.Serves(1) || s.Blocked == nil {
+				t.Fatalf("the empty broker was started, or the plan is not blocked: %+v", s.Problems)
+			}
+			if diskIsLost {
+				f.c.AcceptChanges()
+				f.give(orchestrate.Abandon)
+				f.node("replace", 1)
+				f.reach(func(s status.Status) bool { return s.Plan == nil || s.Plan.Name != plan.NodeReplace })
+				if !f.c.Serves(1) {
+					t.Error("the broker does not run after the replacement of its disk")
+				}
+				return
+			}
+			remount()
+			f.expect("the end of the restoration", func(s status.Status) bool { return !restoring(s) })
+			f.expectRestored(1, before)
+		})
+	}
+}
+
 func TestRestoration_AllowsARevert(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"load", "hybrid"} {
