@@ -138,8 +138,11 @@ func TestMember_RejectsWhatDoesNotFit(t *testing.T) {
 func TestMember_APauseHoldsItsPlanAndARevertReplacesBothPlans(t *testing.T) {
 	withFourBrokers(t, func(h *fixture) {
 		h.c.Evacuate(4)
+		h.c.Crash(1, false) // so that the plan cannot begin before the pause
+		time.Sleep(30 * time.Second)
 		h.node("remove", 4)
 		h.do(orchestrate.Command{Verb: orchestrate.Pause})
+		h.c.StartByHand()
 		if time.Sleep(time.Minute); h.m.Status().RunStatus != status.Paused || h.m.Status().Plan.Name != plan.NodeRemove {
 			h.t.Fatalf("not paused: %s", h.m.Status().Detail)
 		}
