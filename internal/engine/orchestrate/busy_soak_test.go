@@ -141,7 +141,7 @@ func TestSoak_DetailSaysWhatPausesTheClock(t *testing.T) {
 		for range 60 {
 			time.Sleep(time.Second)
 			if s := b.m.Status(); s.Soak.PausedBecause != nil {
-				if paused++; strings.Contains(s.Detail, "all gates pass") {
+				if paused++; !strings.Contains(s.Detail, *s.Soak.PausedBecause) {
 					b.t.Fatalf("the detail is %q, but the clock is paused: %s", s.Detail, *s.Soak.PausedBecause)
 				}
 			}

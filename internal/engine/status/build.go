@@ -256,10 +256,10 @@ func openDetail(in Input, step plan.Step) string {
 		return " (" + strings.Join(in.Busy, ", ") + ": " + in.Doing + ")"
 	case len(in.Busy) > 0:
 		return " (" + strings.Join(in.Busy, ", ") + ")"
-	case step.Kind == plan.SoakEnd && in.Clock.PausedBecause == "" && in.Judgement.Set(phases.SoakSet).Passing:
-		return fmt.Sprintf(" (%s of %s)", in.Clock.Elapsed.Round(time.Second), in.Clock.Target(in.State.Run.Plan))
-	case step.Kind == plan.SoakEnd && in.Clock.PausedBecause != "" && in.Judgement.Set(gates.StepKey(step.ID, "done")).Passing:
+	case step.Kind == plan.SoakEnd && in.Clock.PausedBecause != "":
 		return "; waiting: " + in.Clock.PausedBecause
+	case step.Kind == plan.SoakEnd && in.Judgement.Set(phases.SoakSet).Passing:
+		return fmt.Sprintf(" (%s of %s)", in.Clock.Elapsed.Round(time.Second), in.Clock.Target(in.State.Run.Plan))
 	case in.Decision.Verb == phases.Wait && in.Decision.Why != "":
 		return "; waiting: " + in.Decision.Why
 	default:
