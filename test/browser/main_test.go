@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto"
 	"github.com/chromedp/chromedp"
 
 	"migrator/internal/config"
@@ -144,21 +145,10 @@ func submit(t *testing.T, tab context.Context, button string) {
 	t.Helper()
 	evalJS[bool](t, tab, `window.answered = false, true`)
 	do(t, tab, chromedp.Click(button))
-	timeout := time.After(time.Minute) // an approval waits for fresh facts
-	for {
-		loaded, err := chromedp.Run(tab, chromedp.Evaluate[bool](`window.answered === undefined && document.readyState === "complete"`))
-		if err == nil && loaded { // evaluation fails during navigation
-			return
-		}
-		select {
-		case <-timeout:
-			t.Fatalf("no response after clicking %s: %v", button, err)
-		case <-time.After(50 * time.Millisecond):
-		}
-	}
+	waitUntil(t, tab, "a response to "+button, `window.answered === undefined && document.readyState === "complete"`)
 }
 
-// waitUntil polls a JavaScript expression until it is true. An evaluation fails while the tab navigates.
+// waitUntil polls a JavaScript expression until it is true.
 func waitUntil(t *testing.T, tab context.Context, description, expression string) {
 	t.Helper()
 	timeout := time.After(90 * time.Second)
@@ -166,7 +156,11 @@ func waitUntil(t *testing.T, tab context.Context, description, expression string
 	defer tick.Stop()
 	for {
 		holds, err := chromedp.Run(tab, chromedp.Evaluate[bool](expression))
-		if err == nil && holds {
+		// The browser rejects an evaluation while the tab navigates. An exception has another type.
+		if _, rejected := errors.AsType[*cdproto.Error](err); err != nil && !rejected {
+			t.Fatalf("%s: %v", description, err)
+		}
+		if holds {
 			return
 		}
 		select {
