@@ -1,6 +1,7 @@
 package lab_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -96,6 +97,7 @@ func TestRevertBesideABrokerThatDiesAtItsStart(t *testing.T) {
 	if what := op.status().Blocked.What; !strings.Contains(what, "plenty") && !strings.Contains(what, "NumberFormatException") {
 		t.Errorf("it does not say what the broker died of: %s", what)
 	}
+	failed := fmt.Sprint(op.status().Step.Batch[0]) // broker 1, unless it is the controller
 	plan := op.wayBack(cluster.Initial)
 	if exit, out, errs := op.run("revert", op.name, "--to", "initial", "--digest", plan.Digest, "--confirm", op.name); exit != 0 {
 		t.Fatalf("revert exited %d:\n%s%s", exit, out, errs)
@@ -103,11 +105,11 @@ func TestRevertBesideABrokerThatDiesAtItsStart(t *testing.T) {
 	// The broker has its original file again, so the revert does not restart it.
 	op.until("the status asks for the broker's start", 2*time.Minute, func() bool {
 		s := op.status()
-		return s.Step == nil && strings.Contains(s.Story.ToDo, "Start broker 1")
+		return s.Step == nil && strings.Contains(s.Story.ToDo, "Start broker "+failed)
 	})
 	t.Log(op.status().Story)
 	op.unplant("/config/clients/reports")
-	if err := c.Start(t.Context(), "1"); err != nil {
+	if err := c.Start(t.Context(), failed); err != nil {
 		t.Fatal(err)
 	}
 	op.until("it is back", 4*time.Minute, func() bool {
