@@ -271,7 +271,8 @@ func (r *remedyLab) createOn(topic string, replicas ...int32) {
 func (r *remedyLab) awaitTopicIDOnDisk(topic string, replicas []int32) {
 	r.t.Helper()
 	if r.release == oldKafka {
-		r.elect()
+		was := r.controller() // cases choose their replicas by it
+		poll(r.ctx, r.t, "the same broker is the controller again", func() bool { r.elect(); return r.controller() == was })
 	}
 	for _, id := range replicas {
 		poll(r.ctx, r.t, "the replica has partition.metadata", func() bool { return exists(filepath.Join(r.replicaDir(id, topic), "partition.metadata")) })
