@@ -11,7 +11,7 @@ func TestStart_HasOnePathThroughTheGuard(t *testing.T) {
 		return functions
 	}
 	checkUses(t, []useRule{
-		{"StartPermit{}", "", in("internal/", "engine/execute/quorum_start.go start", "phases/emptied.go HoldsStart", "phases/emptied.go PermitStart", "phases/gates/emptied.go ControllerStart")},
+		{"StartPermit{}", "", in("internal/", "engine/execute/quorum_start.go start", "phases/emptied.go permitByReplicas", "phases/gates/emptied.go ControllerStart")},
 		{"gates.ControllerStart", "", in("internal/", "engine/execute/drill.go giveStart", "phases/emptied.go PermitStart")},
 		{"phases.PermitStart", "", in(orchestratePackage, "act.go spawn")},
 		// Manual starts are guarded in the decision, so whatever replaces its actions guards them again.
