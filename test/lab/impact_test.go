@@ -185,10 +185,8 @@ func (r *impactTrial) withMigrator() {
 	op := newOperatorOf(r.t, r.c, o.Name, yaml)
 	approve := func(name, estimate string) {
 		s := op.drive(6*time.Minute, offers(name))
-		if found := regexp.MustCompile(`(?:no controller|unavailable) for about (\w+)`).FindStringSubmatch(fmt.Sprint(s.Plan.Steps)); found != nil {
-			d, err := time.ParseDuration(found[1])
-			r.check(err)
-			r.report(estimate, d.Seconds())
+		if i := slices.IndexFunc(s.Plan.Steps, func(v status.StepView) bool { return v.StallSeconds > 0 }); i >= 0 {
+			r.report(estimate, s.Plan.Steps[i].StallSeconds)
 		}
 		op.drive(time.Minute, func(s status.Status) bool { return s.RunStatus == status.Executing })
 	}
