@@ -12,6 +12,7 @@ import (
 // listJVMs describes its own PID namespace, and then each Kafka or ZooKeeper server. It compares their
 // properties files with $1 itself, because a start waits for it and each further command can take
 // seconds. It does not fork for other programs, and needs no pgrep, which Kafka images often lack.
+// A stop repeats it until the process is gone, so it prints only the PID of a server with another file.
 const listJVMs = `namespace() {
   echo "space $(readlink "$1/ns/pid")"
   while read -r key ids; do [ "$key" != NSpid: ] || echo "levels $ids"; done <"$1/status"
@@ -24,14 +25,14 @@ for p in /proc/[0-9]*; do
   [ -n "$file" ] || continue
   echo "pid ${p#/proc/}"
   from=$p/cwd/; [ -d "$from." ] || from=/
-  case $file in -*) ;; "${1:-$file}") echo "match name" ;; /*) [ "$file" -ef "$1" ] && echo "match file" ;; *) [ "$from$file" -ef "$1" ] && echo "match file" ;; esac
+  case $file in -*) false ;; "${1:-$file}") echo "match name" ;; /*) [ "$file" -ef "$1" ] && echo "match file" ;; *) [ "$from$file" -ef "$1" ] && echo "match file" ;; esac || continue
   namespace "$p"
   echo "user $(stat -c %U "$p")"
   echo "cwd $(readlink "$p/cwd")"
   while read -r g; do echo "group $g"; done <"$p/cgroup"
 done; } 2>/dev/null; true`
 
-// JVM is a running Java process.
+// JVM is a running Java process. Only the PID and Args are set if it has another properties file.
 type JVM struct {
 	PID, User string
 	Dir       string // empty if migrator's user may not read it
