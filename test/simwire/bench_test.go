@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/engine/observe"
 	"migrator/internal/phases/gates"
 )
@@ -104,32 +105,40 @@ func BenchmarkRound(b *testing.B) {
 // regular polls continue.
 func BenchmarkParity(b *testing.B) {
 	m := startChild(b, thousandBrokers)
-	var o *observe.Observer
-	want := observe.Want{Quorum: true, Log: true, Machines: []int32{}}
-	ready := func() usage { // no scan has begun yet
-		o = newObserver(b, m)
-		for s := o.Round(b.Context(), want); !s.Log.Known(); s = o.Round(b.Context(), want) {
-		}
-		resetPeak()
-		return currentUsage(b)
-	}
 	for range b.N {
-		begun := ready()
-		audit, audited := gates.Audit{}, false
-		for !audited {
-			with := want
-			with.TopicsSoon = true
-			audit, audited = audit.Look(o.Round(b.Context(), with), begun.at, m.Canary.Topic)
-			if audit.Reason != "" && time.Since(begun.at) < time.Minute {
-				audited = false // a read was late
-			}
-			time.Sleep(250 * time.Millisecond)
-		}
-		if len(audit.Differences) > 0 || !audit.Agree {
-			b.Fatalf("%+v", audit)
-		}
-		report(b, "audit", 1, begun, currentUsage(b))
-		b.Log(audit.Counted())
+		measureAudit(b, m)
 	}
+}
+
+// measureAudit closes its observer, whose memory would otherwise count toward the next audit's peak.
+func measureAudit(b *testing.B, m config.Migration) {
+	b.Helper()
+	o, err := observe.New(m, observe.Deps{})
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer func() {
+		if err := o.Close(); err != nil {
+			b.Error(err)
+		}
+	}()
+	want := observe.Want{Quorum: true, Log: true, Machines: []int32{}}
+	for s := o.Round(b.Context(), want); !s.Log.Known(); s = o.Round(b.Context(), want) {
+	}
+	resetPeak()
+	begun := currentUsage(b) // no scan has begun yet
+	want.TopicsSoon = true
+	audit, audited := gates.Audit{}, false
+	for !audited {
+		audit, audited = audit.Look(o.Round(b.Context(), want), begun.at, m.Canary.Topic)
+		if audit.Reason != "" && time.Since(begun.at) < time.Minute {
+			audited = false // a read was late
+		}
+		time.Sleep(250 * time.Millisecond)
+	}
+	if len(audit.Differences) > 0 || !audit.Agree {
+		b.Fatalf("%+v", audit)
+	}
+	report(b, "audit", 1, begun, currentUsage(b))
 	b.ReportMetric(peakRSS(b), "peak-MiB")
 }
