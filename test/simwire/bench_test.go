@@ -47,7 +47,7 @@ func peakRSS(t testing.TB) float64 {
 	t.Helper()
 	data, err := os.ReadFile("/proc/self/status")
 	if err != nil {
-		t.Skip(err)
+		t.Fatal(err)
 	}
 	_, rest, _ := bytes.Cut(data, []byte("VmHWM:"))
 	var kib float64
@@ -113,15 +113,8 @@ func BenchmarkParity(b *testing.B) {
 // measureAudit closes its observer, whose memory would otherwise count toward the next audit's peak.
 func measureAudit(b *testing.B, m config.Migration) {
 	b.Helper()
-	o, err := observe.New(m, observe.Deps{})
-	if err != nil {
-		b.Fatal(err)
-	}
-	defer func() {
-		if err := o.Close(); err != nil {
-			b.Error(err)
-		}
-	}()
+	o, closeObserver := openObserver(b, m)
+	defer closeObserver()
 	want := observe.Want{Quorum: true, Log: true, Machines: []int32{}}
 	for s := o.Round(b.Context(), want); !s.Log.Known(); s = o.Round(b.Context(), want) {
 	}
@@ -134,11 +127,12 @@ func measureAudit(b *testing.B, m config.Migration) {
 		if audit.Reason != "" && time.Since(begun.at) < time.Minute {
 			audited = false // a read was late
 		}
-		time.Sleep(250 * time.Millisecond)
+		time.Sleep(250 * time.Millisecond) // the poll interval: polling without a pause would inflate the CPU time
 	}
 	if len(audit.Differences) > 0 || !audit.Agree {
 		b.Fatalf("%+v", audit)
 	}
 	report(b, "audit", 1, begun, currentUsage(b))
+	b.Log(audit.Counted())
 	b.ReportMetric(peakRSS(b), "peak-MiB")
 }

@@ -32,16 +32,22 @@ func serveCluster(t testing.TB, o simcluster.Options) (*simcluster.Cluster, conf
 
 func newObserver(t testing.TB, m config.Migration) *observe.Observer {
 	t.Helper()
+	o, closeObserver := openObserver(t, m)
+	t.Cleanup(closeObserver)
+	return o
+}
+
+func openObserver(t testing.TB, m config.Migration) (o *observe.Observer, closeObserver func()) {
+	t.Helper()
 	o, err := observe.New(m, observe.Deps{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
+	return o, func() {
 		if err := o.Close(); err != nil {
 			t.Error(err)
 		}
-	})
-	return o
+	}
 }
 
 // wantAll requests every fact that can be read without host access.
