@@ -30,7 +30,7 @@ func preferOffered(cmd *cobra.Command, name, clusterID string, built *status.Pla
 	case s.Plan.Running:
 		note("The service is running the plan %s. This is what a new plan would contain now.", s.Plan.Name)
 	case s.Plan.Name == built.Name && s.Plan.Digest != built.Digest:
-		note("The service offers this plan with the digest %.12s, because its journal or its configuration differs.", s.Plan.Digest)
+		note("The service offers this plan with the digest %.12s, because its journal, its configuration or its release of migrator differs.", s.Plan.Digest)
 	default:
 		return s.Plan
 	}

@@ -122,7 +122,7 @@ func (x *runner) void() bool {
 	if !x.endPlan(record.KindPlanVoid, service, record.Body{Plan: &record.PlanRef{Of: run.Of, Phase: run.Phase, Digest: run.Digest, Why: why}}) {
 		return false
 	}
-	todo := "run " + cmdline.For(x.cfg.Name, "migrator retry").Code() + "; the remaining steps are then offered as a new plan with a new digest"
+	todo := "run " + cmdline.For(x.cfg.Name, "migrator retry").Code() + "; the remaining steps are then offered as a new plan with a new digest, which starts by itself if its phase needs no approval"
 	if run.Revert {
 		todo = "run " + cmdline.For(x.cfg.Name, "migrator revert").Code() + " again, and approve its new plan"
 	}
