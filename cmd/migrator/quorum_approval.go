@@ -29,8 +29,8 @@ func (r *repair) requireApproval(p recovery.Plan) (recovery.Plan, error) {
 				return p, err
 			}
 		}
-		verb, name := r.finalVerb(), r.target.cluster.Name
-		if err := promptFor(r.cmd, verb+" "+name, func(typed string) bool { return confirmsVerb(typed, verb, name) }); err != nil {
+		final := r.finalVerb() + " " + r.target.cluster.Name
+		if err := promptFor(r.cmd, final, func(typed string) bool { return typed == final }); err != nil {
 			return p, err
 		}
 		r.digest, r.confirmed = p.Digest, p.Sentences
@@ -54,11 +54,6 @@ func (r *repair) requireApproval(p recovery.Plan) (recovery.Plan, error) {
 func promptFor(cmd *cobra.Command, text string, accepts func(typed string) bool) error {
 	fmt.Fprintf(cmd.ErrOrStderr(), "\n  %s\n", sanitize.Line(text))
 	return promptLine(cmd, ">", accepts)
-}
-
-// confirmsVerb also accepts the older name of rejoin.
-func confirmsVerb(typed, verb, name string) bool {
-	return recovery.Confirms(typed, verb+" "+name) || verb == recovery.Command(recovery.VerbReturn) && recovery.Confirms(typed, recovery.VerbReturn+" "+name)
 }
 
 // finalVerb is the verb that an operator types last.

@@ -122,7 +122,7 @@ func TestQuorumAbort_AfterTheSeedDies(t *testing.T) {
 	k.expectOutput(p.approval, 3, "--abort")
 	run := k.lastRun()
 	k.expect(run.Open() && len(run.Details) == p.step(recovery.Await, 3001) && strings.Contains(run.Failure, "3001") && !k.isRunning(3001), "the plan to stop at the wait for controller 3001, which has exited")
-	k.expectOutput(k.args("recover", "--anew"), 3, "--abort")
+	k.expectOutput(k.args("recover", "--replan"), 3, "--abort")
 	aborted := k.apply(k.plan(k.args("recover", "--abort"))).Plan
 	k.expect(aborted.Aborts == p.Digest && anyEntryHas(aborted.Left, "migrator quorum recover payments"), "an abort that leads to a new recovery")
 	if got, err := os.ReadFile(k.PropertiesPath(3001)); string(got) != broken {

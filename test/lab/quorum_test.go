@@ -318,7 +318,7 @@ func TestQuorum_RecoversInteractivelyWithSASL(t *testing.T) {
 	k.createTopics("orders", 3)
 	statusArgs := []string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[:3], ",")}
 	k.expectOutput(statusArgs, 30, "--command-config")
-	k.expectOutput(append(statusArgs, "--login", login), 0)
+	k.expectOutput(append(statusArgs, "--command-config", login), 0)
 	k.loseDisks(k.ids[:2]...)
 	k.waitForVerdict(quorum.Lost)
 	k.writeConfig(k.ids[2:]...)

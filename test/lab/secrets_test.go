@@ -108,7 +108,7 @@ func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
 	show("plan", "payments", "--config", op.config, "--all")
 	show("plan", "payments", "--config", op.config, "--json")
 	show("plan", "payments", "--config", op.config, "--runbook")
-	show("init", "--zookeeper", c.ZooKeeperConnect(), "--login", file("login.yaml", "zookeeper: {digest: {user: me, password: {env: ZK_DIGEST}}}\n"), "--out", "-")
+	show("init", "--zookeeper", c.ZooKeeperConnect(), "--command-config", file("login.yaml", "zookeeper: {digest: {user: me, password: {env: ZK_DIGEST}}}\n"), "--out", "-")
 	saved := filepath.Join(dir, "payments.znodes")
 	show("backup", "payments", "--config", op.config, "--out", saved)
 	op.unplant("/config/users/alice")
@@ -153,7 +153,7 @@ func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = serve.Wait() // it says "signal: killed"
-	show("rehearse", "--config", op.config, "--data", op.data, "--to", "load", "--patience", "20s", "--out", filepath.Join(dir, "evidence", "rehearsal"), "--verbose")
+	show("rehearse", "--config", op.config, "--data", op.data, "--to", "load", "--gate-timeout", "20s", "--out", filepath.Join(dir, "evidence", "rehearsal"), "--verbose")
 
 	emitted := map[string]string{"commands, API and pages": shown.String(), "the service's log": string(*said), "junit": read(t, junit), "the journal": read(t, filepath.Join(op.data, "journal.db"))}
 	if _, err := os.Stat(filepath.Join(dir, "evidence", "rehearsal", "rehearsal.json")); err != nil {
