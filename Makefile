@@ -35,8 +35,9 @@ go-patched: go
 rehearse: jars build ## migrate a real cluster on this host, from ZooKeeper to finalize
 	@$(OUT)/migrator rehearse $(ARGS)
 
-lint: ## gofmt, go vet, staticcheck and errcheck
+lint: ## gofmt, the limits for new lines, go vet, staticcheck and errcheck
 	@test -z "$$(gofmt -l cmd docs internal test web)" || { echo "gofmt is needed on:"; gofmt -l cmd docs internal test web; exit 1; }
+	$(GO) test -count=1 -vet=off ./test/lint
 	$(GO) vet ./...
 	GO="$(GO)" sh test/lint.sh
 
