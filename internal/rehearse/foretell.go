@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/engine/observe"
 	"migrator/internal/preflight"
@@ -31,10 +32,8 @@ const lookAgain = 5 * time.Second
 // unblocked looks until nothing blocks, and tells what does as soon as it is
 // seen. Some of it goes by itself while brokers and their controller are young.
 func unblocked(ctx context.Context, out io.Writer, limit time.Duration, look func() ([]findings.Finding, error)) ([]findings.Finding, error) {
-	again := time.NewTicker(lookAgain)
-	defer again.Stop()
-	told := ""
-	for begun := time.Now(); ; {
+	told, begun := "", time.Now()
+	for range sleep.Poll(ctx, lookAgain) {
 		found, err := look()
 		if err != nil {
 			return nil, err
@@ -57,12 +56,8 @@ func unblocked(ctx context.Context, out io.Writer, limit time.Duration, look fun
 		case time.Since(begun) >= limit:
 			return found, block
 		}
-		select {
-		case <-again.C:
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
 	}
+	return nil, ctx.Err()
 }
 
 // foretold is a line for each finding, with the first place where it was seen.

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/history/evidence"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/churn"
@@ -120,27 +121,21 @@ func (s *stage) withoutZooKeeper(ctx context.Context, keep bool) (Alone, error) 
 
 func (s *stage) watchAlone(ctx context.Context) Alone {
 	before := s.witness.Stats()
-	limit := time.NewTimer(aloneLimit)
-	defer limit.Stop()
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		now := s.witness.Stats()
-		a := Alone{Records: now.Acked - before.Acked, Writes: now.MetadataAccepted - before.MetadataAccepted}
+	now := before
+	var a Alone
+	for range sleep.PollFor(ctx, 100*time.Millisecond, aloneLimit) {
+		now = s.witness.Stats()
+		a = Alone{Records: now.Acked - before.Acked, Writes: now.MetadataAccepted - before.MetadataAccepted}
 		probed := len(now.ProbeStates) == 0 || now.Transactions > before.Transactions && now.OffsetCommits > before.OffsetCommits
 		if a.Records >= aloneRecords && a.Writes >= aloneWrites && probed {
 			return a
 		}
-		select {
-		case <-tick.C:
-		case <-limit.C:
-			a.Why = fmt.Sprintf("no further progress within %s; last error: %s", aloneLimit, orText(now.LastError, "none"))
-			return a
-		case <-ctx.Done():
-			a.Why = ctx.Err().Error()
-			return a
-		}
 	}
+	a.Why = fmt.Sprintf("no further progress within %s; last error: %s", aloneLimit, orText(now.LastError, "none"))
+	if err := ctx.Err(); err != nil {
+		a.Why = err.Error()
+	}
+	return a
 }
 
 // lookAt asks the lab, not the service, what became of a node.

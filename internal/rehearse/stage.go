@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/phases/planner"
@@ -91,13 +92,12 @@ func (s *stage) topicsLimit() time.Duration {
 
 // createTopic makes a topic of the workload. The first controller of a double
 // has a tree to read before it knows every broker: meanwhile it refuses.
-func (s *stage) createTopic(ctx context.Context, o Options, topic string) error {
-	again := time.NewTicker(time.Second)
-	defer again.Stop()
+func (s *stage) createTopic(ctx context.Context, o Options, topic string) (err error) {
 	begun, told := time.Now(), time.Now()
 	replicas := min(3, o.Brokers)
-	for {
-		err := canary.CreateTopic(ctx, canary.Cluster{Bootstrap: s.cluster.Bootstrap()}, topic, workloadPartitions, int16(replicas), max(1, replicas-1))
+	for range sleep.Poll(ctx, time.Second) {
+		brokers := canary.Cluster{Bootstrap: s.cluster.Bootstrap()}
+		err = canary.CreateTopic(ctx, brokers, topic, workloadPartitions, int16(replicas), max(1, replicas-1))
 		if err == nil || s.double == nil {
 			return err
 		}
@@ -105,12 +105,8 @@ func (s *stage) createTopic(ctx context.Context, o Options, topic string) error 
 			told = time.Now()
 			fmt.Fprintf(o.Stderr, "the brokers are still creating replica directories; topic %s has waited for %s: %v\n", topic, time.Since(begun).Round(time.Second), err)
 		}
-		select {
-		case <-again.C:
-		case <-ctx.Done():
-			return err
-		}
 	}
+	return err
 }
 
 func (s *stage) startWitness(ctx context.Context, o Options) error {

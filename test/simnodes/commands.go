@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"migrator/internal/base/sleep"
 )
 
 // commandScript implements the nodes' commands. It writes one request line, reads the reply from
@@ -64,19 +66,12 @@ func (n *Nodes) serveCommands(ctx context.Context) {
 func (n *Nodes) sendReply(ctx context.Context, pipe, text string) {
 	ctx, cancel := context.WithTimeout(ctx, replyTimeout)
 	defer cancel()
-	tick := time.NewTicker(time.Millisecond)
-	defer tick.Stop()
-	for {
+	for range sleep.Poll(ctx, time.Millisecond) {
 		to, err := os.OpenFile(pipe, os.O_WRONLY|syscall.O_NONBLOCK, 0)
 		if err == nil {
 			_, _ = fmt.Fprintln(to, text) // a command that has exited needs no reply
 			_ = to.Close()
 			return
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
 		}
 	}
 }

@@ -8,21 +8,15 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse/simcluster"
 )
 
 // syncLoop keeps the files on disk in sync with the simulated cluster.
 func (n *Nodes) syncLoop(ctx context.Context) {
-	tick := time.NewTicker(syncInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			n.syncDisk()
-		}
+	for sleep.For(ctx, syncInterval) == nil {
+		n.syncDisk()
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"migrator/internal/base/atomicfile"
+	"migrator/internal/base/sleep"
 	"migrator/internal/datadir/journal"
 )
 
@@ -148,12 +149,7 @@ func (w *Writer) run(ctx context.Context) {
 
 // runOthers is separate, so that a large znode backup delays no entry.
 func (w *Writer) runOthers(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(othersEvery):
-		}
+	for sleep.For(ctx, othersEvery) == nil {
 		if !Is(w.dir) {
 			continue // sync reports it
 		}

@@ -136,11 +136,10 @@ func (d *run) bringBack(ctx context.Context) (why string, err error) {
 func (d *run) awaitQuorum(ctx context.Context) (why string) {
 	ctx, cancel := context.WithTimeout(ctx, d.l.Return)
 	defer cancel()
-	lastStart, startErr := time.Now(), error(nil)
-	for {
+	lastStart, startErr, lacks := time.Now(), error(nil), ""
+	for range sleep.Poll(ctx, sampleEvery) {
 		d.followSync(ctx)
-		lacks := d.quorumLacks(ctx)
-		if lacks == "" {
+		if lacks = d.quorumLacks(ctx); lacks == "" {
 			return ""
 		}
 		if time.Since(lastStart) >= startAgain {
@@ -148,15 +147,12 @@ func (d *run) awaitQuorum(ctx context.Context) (why string) {
 			lastStart = time.Now()
 		}
 		d.progress(d.seen.sample(time.Now()))
-		if sleep.For(ctx, sampleEvery) == nil {
-			continue
-		}
-		why = fmt.Sprintf("the quorum was not healthy %v after the controller was started: %s", d.l.Return, sanitize.Truncate(lacks, maxText))
-		if startErr != nil {
-			why = joinWhy(why, "restart: "+sanitize.Truncate(startErr.Error(), maxText))
-		}
-		return why
 	}
+	why = fmt.Sprintf("the quorum was not healthy %v after the controller was started: %s", d.l.Return, sanitize.Truncate(lacks, maxText))
+	if startErr != nil {
+		why = joinWhy(why, "restart: "+sanitize.Truncate(startErr.Error(), maxText))
+	}
+	return why
 }
 
 func (d *run) awaitTake(patience time.Duration) {
@@ -193,16 +189,14 @@ func (d *run) settle(ctx context.Context) (why string) {
 	ctx, cancel := context.WithTimeout(ctx, d.l.Return)
 	defer cancel()
 	var first *MigrationView
-	for {
-		var lacks string
+	var lacks string
+	for range sleep.Poll(ctx, sampleEvery) {
 		if first, lacks = d.dualWriteLacks(ctx, first); lacks == "" {
 			return ""
 		}
 		d.progress(d.seen.sample(time.Now()))
-		if sleep.For(ctx, sampleEvery) != nil {
-			return fmt.Sprintf("dual write had not resumed %v after the quorum recovered: %s", d.l.Return, sanitize.Truncate(lacks, maxText))
-		}
 	}
+	return fmt.Sprintf("dual write had not resumed %v after the quorum recovered: %s", d.l.Return, sanitize.Truncate(lacks, maxText))
 }
 
 func (d *run) quorumLacks(ctx context.Context) string {

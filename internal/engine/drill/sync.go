@@ -34,16 +34,16 @@ func (d *run) followSync(ctx context.Context) {
 // awaitSync waits for as long as the sync makes progress, and returns why it did not end.
 func (d *run) awaitSync(ctx context.Context) (why string) {
 	f, epoch := &d.seen, d.seen.epoch
-	for d.followSync(ctx); d.syncOutlasts && !f.done(); d.followSync(ctx) {
+	for range sleep.Poll(ctx, syncEvery) {
+		if d.followSync(ctx); !d.syncOutlasts || f.done() {
+			return ""
+		}
 		if f.epoch != epoch {
 			return fmt.Sprintf("controller %d was elected during the full sync to ZooKeeper", f.leader)
 		}
 		if time.Now().After(f.sync.Deadline(d.l.Sync)) {
 			return fmt.Sprintf("dual write did not resume: the full sync of controller %d has made no progress for %v (gates.sync_stall_timeout), and %s", f.leader, d.l.Sync.Silence, f.dualWriteStage())
 		}
-		if sleep.For(ctx, syncEvery) != nil {
-			return "the full sync to ZooKeeper had not ended"
-		}
 	}
-	return ""
+	return "the full sync to ZooKeeper had not ended"
 }

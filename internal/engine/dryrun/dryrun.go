@@ -54,12 +54,7 @@ func Look(ctx context.Context, m config.Migration, want cluster.Phase, kept []in
 		}
 	}()
 	var memory gates.Memory
-	for round := range mostRounds {
-		if round > 0 {
-			if err := sleep.For(ctx, m.Gates.PollInterval); err != nil {
-				return Seen{}, err
-			}
-		}
+	for round := range sleep.Poll(ctx, m.Gates.PollInterval) {
 		out.Snapshot = o.Round(ctx, observe.Want{Files: true, Meta: true, MinISR: true, Topics: true, Size: true, Placeholder: true, Quorum: true, Log: true, Kept: kept, Settings: responding(m, out.Snapshot)})
 		if err := ctx.Err(); err != nil {
 			return Seen{}, err
@@ -71,11 +66,11 @@ func Look(ctx context.Context, m config.Migration, want cluster.Phase, kept []in
 		assumeWritable(&out.Snapshot)
 		out.Located = phases.LocateUnrecorded(out.Snapshot, m.Inventory())
 		memory = out.judge(m, memory, want)
-		if round+1 >= leastRounds && out.settled(m) {
-			break
+		if round+1 == mostRounds || round+1 >= leastRounds && out.settled(m) {
+			return out, nil
 		}
 	}
-	return out, nil
+	return Seen{}, ctx.Err()
 }
 
 // assumeWritable: a server serves an ordinary session only within a quorum, so

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sleep"
 	"migrator/internal/engine/execute"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
@@ -151,12 +152,7 @@ func (x *runner) spawnProbe(ctx context.Context, step plan.Step, a plan.Action, 
 	t := x.task(step, a, x.rec.state.Run.Actions[a.ID].Restore)
 	go func() {
 		defer panics.Contain(ctx)
-		timer := time.NewTimer(wait)
-		defer timer.Stop()
-		select {
-		case <-timer.C:
-		case <-acting.Done():
-		}
+		_ = sleep.For(acting, wait) // the probe reports a canceled context
 		found, detail, err := x.deps.Executor.Probe(acting, t)
 		if err != nil {
 			found, detail = execute.ProbedUnknown, err.Error()

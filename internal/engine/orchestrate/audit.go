@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/engine/observe"
 	"migrator/internal/phases/gates"
 )
@@ -23,21 +24,16 @@ func (m *Machine) Audit(ctx context.Context) gates.Audit {
 	defer cancel()
 	since := m.deps.Now()
 	var found gates.Audit
-	tick := time.NewTicker(max(auditLook, m.poll.minGap().gap))
-	defer tick.Stop()
-	for {
+	for range sleep.Poll(ctx, max(auditLook, m.poll.minGap().gap)) {
 		next, final := found.Look(m.deps.Observer.Round(ctx, m.poll.stores()), since, m.cfg.Canary.Topic)
 		if ctx.Err() == nil {
 			found = next // a round that was cut short knows nothing
 		}
-		if final || ctx.Err() != nil {
-			return found
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
+		if final {
+			break
 		}
 	}
+	return found
 }
 
 // stores asks for both stores on top of what the loop wants, so that what it

@@ -103,10 +103,12 @@ func Start(ctx context.Context, opts Options) (*Canary, error) {
 	if err != nil {
 		return nil, err
 	}
-	ends, err := startOffsets(ctx, opts)
+	var ends map[string]map[int32]int64
 	// Brokers learn of a new topic one after the other.
-	for try := 0; try < 10 && errors.Is(err, kerr.UnknownTopicOrPartition) && sleep.For(ctx, topicPoll) == nil; try++ {
-		ends, err = startOffsets(ctx, opts)
+	for try := range sleep.Poll(ctx, topicPoll) {
+		if ends, err = startOffsets(ctx, opts); try == 10 || !errors.Is(err, kerr.UnknownTopicOrPartition) {
+			break
+		}
 	}
 	if err != nil {
 		return nil, err
@@ -183,14 +185,16 @@ func (missingTopic) Unwrap() error { return kerr.UnknownTopicOrPartition }
 // listOffsets asks again while a partition's leader is new: it tells no offset until its
 // followers have fetched from it (KIP-207).
 func listOffsets(ctx context.Context, list func(context.Context, ...string) (kadm.ListedOffsets, error), topics []string) (kadm.ListedOffsets, error) {
-	for until := time.Now().Add(verifyPatience); ; {
-		listed, err := list(ctx, topics...)
+	var listed kadm.ListedOffsets
+	var err error
+	for range sleep.PollFor(ctx, topicPoll, verifyPatience) {
+		listed, err = list(ctx, topics...)
 		err = errors.Join(err, listed.Error())
-		moving := kerr.IsRetriable(err) && !errors.Is(err, kerr.UnknownTopicOrPartition)
-		if !moving || time.Now().After(until) || sleep.For(ctx, topicPoll) != nil {
-			return listed, err
+		if moving := kerr.IsRetriable(err) && !errors.Is(err, kerr.UnknownTopicOrPartition); !moving {
+			break
 		}
 	}
+	return listed, err
 }
 
 func offsetMap(listed kadm.ListedOffsets) map[string]map[int32]int64 {

@@ -71,18 +71,17 @@ func CreateTopic(ctx context.Context, cluster Cluster, topic string, partitions 
 	if inheritsOldFormat(ctx, admin, topic, partitions, rf, configs) {
 		configs[formatKey] = text("0.11.0")
 	}
-	for {
+	for range sleep.Poll(ctx, topicPoll) {
 		_, err = admin.CreateTopic(ctx, partitions, rf, configs, topic)
 		if err == nil || errors.Is(err, kerr.TopicAlreadyExists) {
-			break
+			return awaitTopic(ctx, admin, topic)
 		}
 		// A controller that has just begun does not know every broker yet.
-		if errors.Is(err, kerr.InvalidReplicationFactor) && sleep.For(ctx, topicPoll) == nil {
-			continue
+		if !errors.Is(err, kerr.InvalidReplicationFactor) {
+			break
 		}
-		return fmt.Errorf("create topic %q: %w", topic, err)
 	}
-	return awaitTopic(ctx, admin, topic)
+	return fmt.Errorf("create topic %q: %w", topic, err)
 }
 
 const formatKey = "message.format.version"
@@ -97,9 +96,10 @@ func inheritsOldFormat(ctx context.Context, admin admin, topic string, partition
 
 // awaitTopic waits until the topic is there, ours and led everywhere; brokers
 // learn of a new topic one after the other.
-func awaitTopic(ctx context.Context, admin admin, topic string) error {
-	for {
-		exists, ours, err := lookTopic(ctx, admin, topic)
+func awaitTopic(ctx context.Context, admin admin, topic string) (err error) {
+	for range sleep.Poll(ctx, topicPoll) {
+		var exists, ours bool
+		exists, ours, err = lookTopic(ctx, admin, topic)
 		switch {
 		case err == nil && exists && !ours:
 			return foreign(topic)
@@ -110,10 +110,8 @@ func awaitTopic(ctx context.Context, admin admin, topic string) error {
 		case err == nil:
 			err = errors.New("the brokers do not report it yet")
 		}
-		if waitErr := sleep.For(ctx, topicPoll); waitErr != nil {
-			return fmt.Errorf("wait for topic %q: %w", topic, errors.Join(waitErr, err))
-		}
 	}
+	return fmt.Errorf("wait for topic %q: %w", topic, errors.Join(ctx.Err(), err))
 }
 
 // leaderless is an error while a partition of the topic has no leader.
@@ -194,15 +192,11 @@ func DeleteTopic(ctx context.Context, cluster Cluster, topic string) error {
 	if err = errors.Join(err, answers.Error()); err != nil && !errors.Is(err, kerr.UnknownTopicOrPartition) {
 		return fmt.Errorf("delete topic %q: %w", topic, err)
 	}
-	for exists {
-		topics, err := admin.ListTopics(ctx, topic)
-		exists = err != nil || topics[topic].Err == nil
-		if !exists {
+	for range sleep.Poll(ctx, topicPoll) {
+		var topics kadm.TopicDetails
+		if topics, err = admin.ListTopics(ctx, topic); err == nil && topics[topic].Err != nil {
 			return nil
 		}
-		if waitErr := sleep.For(ctx, topicPoll); waitErr != nil {
-			return fmt.Errorf("wait for the deletion of topic %q: %w", topic, errors.Join(waitErr, err))
-		}
 	}
-	return nil
+	return fmt.Errorf("wait for the deletion of topic %q: %w", topic, errors.Join(ctx.Err(), err))
 }

@@ -107,22 +107,21 @@ func bounds(ctx context.Context, cluster Cluster, checks map[topicPartition]*che
 	}
 	defer admin.Close()
 	topics := checkedTopics(checks)
-	deadline := time.Now().Add(verifyPatience)
-	for {
+	var ends map[string]map[int32]int64
+	for range sleep.PollFor(ctx, topicPoll, verifyPatience) {
 		listed, err := listOffsets(ctx, admin.ListEndOffsets, topics)
 		if err != nil {
 			return nil, fmt.Errorf("list end offsets of %v: %w", topics, err)
 		}
-		ends := offsetMap(listed)
-		if covered(checks, ends) || time.Now().After(deadline) {
-			for tp, ck := range checks {
-				ck.end = min(ck.end, ends[tp.topic][tp.partition])
-			}
+		if ends = offsetMap(listed); covered(checks, ends) {
 			break
 		}
-		if err := sleep.For(ctx, topicPoll); err != nil {
-			return nil, err
-		}
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	for tp, ck := range checks {
+		ck.end = min(ck.end, ends[tp.topic][tp.partition])
 	}
 	listed, err := listOffsets(ctx, admin.ListStartOffsets, topics)
 	if err != nil {

@@ -48,19 +48,18 @@ func (r Result) String() string {
 // Verify stops the changes and compares each entity with its last acknowledged state.
 func (c *Churn) Verify(ctx context.Context) (Result, error) {
 	c.stop()
-	for until := time.Now().Add(settleLimit); ; {
+	r := Result{Acked: c.acked, Errors: c.errs, Checked: len(c.claims)}
+	var lastErr error
+	for range sleep.PollFor(ctx, time.Second, settleLimit) {
 		states, err := c.states(ctx)
-		r := Result{Acked: c.acked, Errors: c.errs, Checked: len(c.claims), Lost: differences(c.claims, states)}
-		if err == nil && len(r.Lost) == 0 {
-			return r, nil
-		}
-		if time.Now().After(until) || sleep.For(ctx, time.Second) != nil {
-			if err != nil {
-				return Result{}, fmt.Errorf("verify the metadata changes: %w", err)
-			}
-			return r, nil
+		if r.Lost, lastErr = differences(c.claims, states), err; err == nil && len(r.Lost) == 0 {
+			break
 		}
 	}
+	if lastErr != nil {
+		return Result{}, fmt.Errorf("verify the metadata changes: %w", lastErr)
+	}
+	return r, nil
 }
 
 func differences(claims, states map[subject]string) []string {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/preflight/findings"
@@ -176,10 +177,8 @@ func clients(ctx context.Context, m config.Migration) facts.Fact[[]findings.ZKCl
 		if err := cmp.Or(err, listErr); err != nil {
 			return nil, err
 		}
-		select {
-		case <-time.After(secondLook):
-		case <-ctx.Done():
-			return nil, ctx.Err()
+		if err := sleep.For(ctx, secondLook); err != nil {
+			return nil, err
 		}
 		now, err := zkread.Clients(ctx, m.ZooKeeper.Connect, login)
 		if err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
@@ -66,9 +67,7 @@ func (c *cluster) skip(ctx context.Context) error {
 
 // approveUntil approves every plan that is offered until the status is the wanted one.
 func (c *cluster) approveUntil(ctx context.Context, reached func(status.Status) bool) error {
-	poll := time.NewTicker(100 * time.Millisecond)
-	defer poll.Stop()
-	for {
+	for range sleep.Poll(ctx, 100*time.Millisecond) {
 		switch s := c.machine.Status(); {
 		case s.RunStatus == status.Reverting || s.Attempt > 1:
 			return errTakenOver
@@ -81,10 +80,6 @@ func (c *cluster) approveUntil(ctx context.Context, reached func(status.Status) 
 				return err
 			}
 		}
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-poll.C:
-		}
 	}
+	return ctx.Err()
 }

@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"migrator/internal/base/sleep"
 )
 
 // configure gives out the reserved ports and writes what ZooKeeper, brokers
@@ -138,20 +140,14 @@ func startedLine(id int32) *regexp.Regexp {
 
 // zooKeeperServes asks `srvr` until the server has a mode: one of an ensemble
 // binds its port before there is a leader.
-func (c *Cluster) zooKeeperServes(ctx context.Context, m member) error {
-	tick := time.NewTicker(pollEvery)
-	defer tick.Stop()
-	for {
-		said, err := c.fourLetterWord(ctx, m.port, "srvr")
-		if err == nil && strings.Contains(said, "Mode:") {
+func (c *Cluster) zooKeeperServes(ctx context.Context, m member) (err error) {
+	for range sleep.Poll(ctx, pollEvery) {
+		var said string
+		if said, err = c.fourLetterWord(ctx, m.port, "srvr"); err == nil && strings.Contains(said, "Mode:") {
 			return nil
 		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return fmt.Errorf("node %s is not serving requests: %w", m.Name, errors.Join(context.Cause(ctx), err))
-		}
 	}
+	return fmt.Errorf("node %s is not serving requests: %w", m.Name, errors.Join(context.Cause(ctx), err))
 }
 
 func (c *Cluster) fourLetterWord(ctx context.Context, port int, word string) (string, error) {

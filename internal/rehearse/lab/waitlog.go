@@ -13,6 +13,8 @@ import (
 	"regexp"
 	"strconv"
 	"time"
+
+	"migrator/internal/base/sleep"
 )
 
 // pollEvery is how often the lab looks again at a file or a port.
@@ -45,16 +47,9 @@ func (c *Cluster) waitLog(ctx context.Context, name, file string, line *regexp.R
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go func() { // ends with this call
-		tick := time.NewTicker(10 * pollEvery)
-		defer tick.Stop()
-		for {
-			select {
-			case <-tick.C:
-				if err := check(ctx, name); err != nil {
-					cancel(err)
-					return
-				}
-			case <-ctx.Done():
+		for sleep.For(ctx, 10*pollEvery) == nil {
+			if err := check(ctx, name); err != nil {
+				cancel(err)
 				return
 			}
 		}
@@ -73,9 +68,7 @@ func (c *Cluster) mustRun(ctx context.Context, name string) error {
 
 // waitFile returns the first whole line at or after the offset that matches.
 func waitFile(ctx context.Context, path string, from int64, line *regexp.Regexp) (string, error) {
-	tick := time.NewTicker(pollEvery)
-	defer tick.Stop()
-	for {
+	for range sleep.Poll(ctx, pollEvery) {
 		found, next, err := scan(path, from, line)
 		if err != nil {
 			return "", err
@@ -84,12 +77,8 @@ func waitFile(ctx context.Context, path string, from int64, line *regexp.Regexp)
 			return found, nil
 		}
 		from = next
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return "", fmt.Errorf("%s has no line like %q: %w", path, line, context.Cause(ctx))
-		}
 	}
+	return "", fmt.Errorf("%s has no line like %q: %w", path, line, context.Cause(ctx))
 }
 
 // scan reads whole lines from an offset and returns the first that matches, or

@@ -219,10 +219,10 @@ func (l *Life) await(ctx context.Context, done func() bool) error {
 		defer l.c.still()()
 		return done()
 	}
-	for !check() {
-		if err := sleep.For(ctx, pollEvery); err != nil {
-			return err
+	for range sleep.Poll(ctx, pollEvery) {
+		if check() {
+			return nil
 		}
 	}
-	return nil
+	return ctx.Err()
 }

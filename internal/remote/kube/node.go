@@ -83,7 +83,7 @@ func (n *Node) pod(ctx context.Context) (pod, error) {
 
 // await polls the pod until done returns true.
 func (n *Node) await(ctx context.Context, what string, done func(pod) (bool, error)) error {
-	for {
+	for range sleep.Poll(ctx, pollInterval) {
 		p, err := n.pod(ctx)
 		ok := false
 		if err == nil {
@@ -92,10 +92,8 @@ func (n *Node) await(ctx context.Context, what string, done func(pod) (bool, err
 		if ok || err != nil && !errors.Is(err, ErrUnavailable) {
 			return err
 		}
-		if err := sleep.For(ctx, pollInterval); err != nil {
-			return fmt.Errorf("wait for %s (see %s): %w", what, cmdline.New("kubectl describe pod -n %v %v", n.Namespace, n.Name).Code(), err)
-		}
 	}
+	return fmt.Errorf("wait for %s (see %s): %w", what, n.describeCommand(), ctx.Err())
 }
 
 // State is whether Kafka runs in a pod.
@@ -137,7 +135,7 @@ func (n *Node) State(ctx context.Context) (State, error) {
 func (n *Node) ExecContainer(ctx context.Context) (name string, err error) {
 	limited, cancel := context.WithTimeout(ctx, containerWait)
 	defer cancel()
-	for {
+	for range sleep.Poll(limited, pollInterval) {
 		p, err := n.pod(limited)
 		if err != nil {
 			return "", err
@@ -152,10 +150,12 @@ func (n *Node) ExecContainer(ctx context.Context) (name string, err error) {
 				return "", err // waiting will not make the pod appear
 			}
 		}
-		if sleep.For(limited, pollInterval) != nil {
-			return "", fmt.Errorf("the pod %s is %w: it has no running container (see %s)", n.Name, ErrUnavailable, cmdline.New("kubectl describe pod -n %v %v", n.Namespace, n.Name).Code())
-		}
 	}
+	return "", fmt.Errorf("the pod %s is %w: it has no running container (see %s)", n.Name, ErrUnavailable, n.describeCommand())
+}
+
+func (n *Node) describeCommand() string {
+	return cmdline.New("kubectl describe pod -n %v %v", n.Namespace, n.Name).Code()
 }
 
 func (n *Node) setState(ctx context.Context, state string) error {

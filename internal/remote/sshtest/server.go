@@ -5,6 +5,7 @@ package sshtest
 
 import (
 	"bytes"
+	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"encoding/pem"
@@ -24,6 +25,7 @@ import (
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/crypto/ssh/knownhosts"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 )
 
@@ -147,13 +149,12 @@ SetEnv HOME=%s
 	if err := s.cmd.Start(); err != nil {
 		s.t.Fatal(err)
 	}
-	for range 500 {
+	for range sleep.PollFor(context.Background(), 10*time.Millisecond, 5*time.Second) {
 		conn, err := net.DialTimeout("tcp", net.JoinHostPort(s.Address, strconv.Itoa(s.Port)), time.Second)
 		if err == nil {
 			_ = conn.Close()
 			return
 		}
-		<-time.After(10 * time.Millisecond)
 	}
 	s.t.Fatalf("sshd does not listen on %s, port %d:\n%s", s.Address, s.Port, s.Log())
 }

@@ -40,7 +40,7 @@ func (c *Client) Watch(ctx context.Context, name string, see func(status.Status)
 			reachable(!lost)
 		}
 	}
-	for {
+	for range sleep.Poll(ctx, reconnectEvery) {
 		heard, done, err := c.follow(ctx, name, func(s status.Status) bool {
 			report(false)
 			return see(s)
@@ -67,10 +67,8 @@ func (c *Client) Watch(ctx context.Context, name string, see func(status.Status)
 			}
 			return &UnreachableError{Server: c.server, Cause: err}
 		}
-		if err := sleep.For(ctx, reconnectEvery); err != nil {
-			return err
-		}
 	}
+	return ctx.Err()
 }
 
 // follow reads one stream to its end. heard: something came.

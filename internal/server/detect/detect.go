@@ -44,11 +44,13 @@ func (s Service) DetectAfterExpiry(ctx context.Context) string {
 	if evidence := s.detectProcess(ctx); evidence != "" {
 		return evidence
 	}
-	for begun := time.Now(); ; {
-		if evidence := s.detectDriver(ctx); evidence == "" || time.Since(begun) > lockExpiry || sleep.For(ctx, time.Second) != nil {
-			return evidence
+	var evidence string
+	for range sleep.PollFor(ctx, time.Second, lockExpiry) {
+		if evidence = s.detectDriver(ctx); evidence == "" {
+			break
 		}
 	}
+	return evidence
 }
 
 func (s Service) detectProcess(ctx context.Context) string {

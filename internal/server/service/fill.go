@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
 )
@@ -31,7 +32,7 @@ func (s *Service) fill(ctx context.Context, r *running) (end func()) {
 
 func (s *Service) fillOne(ctx context.Context, m config.Migration) {
 	told := ""
-	for {
+	for range sleep.Poll(ctx, fillAgain) {
 		err := secrets.Fill(ctx, m)
 		if err == nil || ctx.Err() != nil {
 			return
@@ -39,11 +40,6 @@ func (s *Service) fillOne(ctx context.Context, m config.Migration) {
 		if err.Error() != told {
 			told = err.Error()
 			s.log.Warn("cannot read the secrets in `settings`; plans that need them cannot be built; retrying", "cluster", m.Name, "error", told)
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(fillAgain):
 		}
 	}
 }

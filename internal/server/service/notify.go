@@ -23,7 +23,7 @@ func (r *running) startNotifier(ctx context.Context) {
 	}
 	wg.Go(func() {
 		// Restart the notifier after a panic, so that it can report the panic.
-		for r.notify(ctx); sleep.For(ctx, notifierRestart) == nil; {
+		for range sleep.Poll(ctx, notifierRestart) {
 			r.notify(ctx)
 		}
 	})

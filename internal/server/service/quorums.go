@@ -74,7 +74,7 @@ func (q *quorums) watch(ctx context.Context, clusters []config.Migration) (stop 
 		wg.Go(func() {
 			defer panics.Contain(ctx)
 			checker := q.newChecker(m)
-			for pause := time.Duration(0); sleep.For(ctx, pause) == nil; pause = quorumCheckInterval {
+			for range sleep.Poll(ctx, quorumCheckInterval) {
 				publish(checkQuorum(ctx, checker).Report)
 			}
 		})

@@ -171,9 +171,7 @@ func (k *KDC) Stop() {
 
 func (k *KDC) await(listening bool) {
 	k.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-	defer cancel()
-	for {
+	for range sleep.PollFor(context.Background(), 20*time.Millisecond, time.Minute) {
 		conn, err := net.Dial("tcp", k.Address)
 		if err == nil {
 			_ = conn.Close() // nothing was sent
@@ -181,8 +179,6 @@ func (k *KDC) await(listening bool) {
 		if listening == (err == nil) {
 			return
 		}
-		if sleep.For(ctx, 20*time.Millisecond) != nil {
-			k.t.Fatalf("the KDC at %s: listening is not %t", k.Address, listening)
-		}
 	}
+	k.t.Fatalf("the KDC at %s: listening is not %t", k.Address, listening)
 }
