@@ -54,11 +54,10 @@ quorum that was wiped.
 				defer func() { _ = server.Close() }()
 				go func() { _ = server.Serve(socket) }() // returns on Close
 			}
-			for ctx.Err() == nil {
+			for range sleep.Poll(ctx, w.interval) {
 				if err := w.poll(ctx, cmd); err != nil && ctx.Err() == nil {
 					return err
 				}
-				_ = sleep.For(ctx, w.interval) // the loop condition checks ctx
 			}
 			return nil
 		},

@@ -169,18 +169,20 @@ func (d *run) awaitTake(patience time.Duration) {
 }
 
 // giveStart makes its last attempt after the limit, which may have passed while this process was suspended.
-func (d *run) giveStart(ctx context.Context) error {
-	for deadline := time.Now().Add(d.l.Return); ; {
+func (d *run) giveStart(ctx context.Context) (err error) {
+	deadline := time.Now().Add(d.l.Return)
+	for range sleep.Poll(ctx, returnRetry) {
 		last := time.Now().After(deadline)
 		attempt, cancel := context.WithTimeout(ctx, max(time.Until(deadline), lastAttempt))
-		err := d.c.Return(attempt)
+		err = d.c.Return(attempt)
 		if cancel(); err == nil {
 			return nil
 		}
-		if last || sleep.For(ctx, returnRetry) != nil {
-			return fmt.Errorf("restart controller %d (retried for %v): the node is down; start it manually: %w", d.seen.from, d.l.Return, err)
+		if last {
+			break
 		}
 	}
+	return fmt.Errorf("restart controller %d (retried for %v): the node is down; start it manually: %w", d.seen.from, d.l.Return, err)
 }
 
 // settle waits until dual write moves with the quorum full, and returns what

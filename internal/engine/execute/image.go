@@ -63,14 +63,12 @@ func (e *Executor) awaitDualWrite(ctx context.Context, _ Task) (Result, error) {
 	}
 	e.committed.Store(&log)
 	last := log.End - 1
-	for {
+	for range sleep.Poll(ctx, 20*time.Millisecond) {
 		if m, err := e.zk.Migration(ctx); err == nil && m.Present && m.Offset >= last {
 			return Result{Detail: fmt.Sprintf("ZooKeeper has the last committed offset, %d", last)}, nil
 		}
-		if sleep.For(ctx, 20*time.Millisecond) != nil {
-			return Result{Detail: fmt.Sprintf("ZooKeeper has not reached the last committed offset, %d", last)}, nil
-		}
 	}
+	return Result{Detail: fmt.Sprintf("ZooKeeper has not reached the last committed offset, %d", last)}, nil
 }
 
 // saveFinalImage reads the stopped controllers' logs, because clients keep changing metadata

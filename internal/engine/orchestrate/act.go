@@ -152,7 +152,7 @@ func (x *runner) spawnProbe(ctx context.Context, step plan.Step, a plan.Action, 
 	t := x.task(step, a, x.rec.state.Run.Actions[a.ID].Restore)
 	go func() {
 		defer panics.Contain(ctx)
-		_ = sleep.For(acting, wait) // the probe reports a canceled context
+		_ = sleep.For(acting, wait) // a canceled context ends the probe too
 		found, detail, err := x.deps.Executor.Probe(acting, t)
 		if err != nil {
 			found, detail = execute.ProbedUnknown, err.Error()
