@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/config"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/recovery"
 	"migrator/internal/server/client"
 	"migrator/internal/server/httpapi"
 )

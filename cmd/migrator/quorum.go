@@ -12,9 +12,9 @@ import (
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/homedir"
 	"migrator/internal/config"
-	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/quorumread"
+	"migrator/internal/recovery/quorumread"
+	"migrator/internal/recovery/recoveryrun"
 )
 
 func newQuorumCommand() *cobra.Command {

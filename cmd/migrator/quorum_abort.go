@@ -3,8 +3,8 @@ package main
 import (
 	"slices"
 
-	"migrator/internal/engine/recoveryrun"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/recovery"
+	"migrator/internal/recovery/recoveryrun"
 )
 
 // planAbort makes the command plan the abort of the unfinished run.

@@ -9,9 +9,9 @@ import (
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/phases/digests"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/recovery"
+	"migrator/internal/recovery/recoveryrun"
 )
 
 // requireApproval returns the current plan if the operator has approved exactly that plan.

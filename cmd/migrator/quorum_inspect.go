@@ -12,7 +12,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/quorumread"
+	"migrator/internal/quorum/metadir"
 )
 
 // inspectDoc is the output of `quorum inspect --json`.
@@ -65,7 +65,7 @@ func inspectDirs(ctx context.Context, dirs []string) (doc inspectDoc, err error)
 		if err != nil {
 			return doc, err
 		}
-		f, inUse, err := quorumread.Local(ctx, dir)
+		f, inUse, err := metadir.Local(ctx, dir)
 		if err != nil {
 			return doc, usagef("%v: specify a readable metadata.log.dir (by default the first of the node's log.dirs)", err)
 		}

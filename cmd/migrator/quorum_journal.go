@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/engine/recoveryrun"
+	"migrator/internal/recovery/recoveryrun"
 )
 
 func newQuorumJournalCommand() *cobra.Command {

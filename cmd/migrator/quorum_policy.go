@@ -7,8 +7,8 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/config/secrets"
-	"migrator/internal/engine/recoveryrun"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/recovery"
+	"migrator/internal/recovery/recoveryrun"
 	"migrator/internal/server/detect"
 	"migrator/internal/server/notify"
 )

@@ -12,9 +12,9 @@ import (
 	"migrator/internal/config/secrets"
 	"migrator/internal/configgen"
 	"migrator/internal/datadir/journal"
-	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/phases/digests"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/recovery"
+	"migrator/internal/recovery/recoveryrun"
 	"migrator/internal/server/detect"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/engine/recoveryrun"
+	"migrator/internal/recovery/recoveryrun"
 	"migrator/internal/server/httpapi"
 	"migrator/internal/server/service"
 )

@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/engine/diagnosis"
 	"migrator/internal/quorum"
+	"migrator/internal/recovery/diagnosis"
 )
 
 // healthDoc is the output of `quorum status --json`.

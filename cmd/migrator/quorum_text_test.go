@@ -8,11 +8,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/engine/diagnosis"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/quorumread"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/recovery"
+	"migrator/internal/recovery/diagnosis"
+	"migrator/internal/recovery/quorumread"
 )
 
 func expectQuorumText(t *testing.T, text string, phrases ...string) {

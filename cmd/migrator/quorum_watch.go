@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/base/sleep"
-	"migrator/internal/engine/diagnosis"
-	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/recovery"
+	"migrator/internal/recovery/diagnosis"
+	"migrator/internal/recovery/recoveryrun"
 	"migrator/internal/server/httpapi"
 )
 

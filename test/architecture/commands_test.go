@@ -53,14 +53,15 @@ func TestSuggestedCommands_AreNotConcatenated(t *testing.T) {
 func TestSuggestedCommands_NameTheMigration(t *testing.T) {
 	unnamed := regexp.MustCompile("`migrator (advance|pause|resume|retry|revert|status|preflight|(migration|node|gate|quorum) [a-z-]+)(`| --)")
 	takesNoName := strings.NewReplacer("`migrator quorum inspect`", "", "`migrator quorum --help`", "")
-	advisers := []string{"internal/engine", "internal/kafka", "internal/phases", "internal/preflight", "internal/quorum", "internal/revert"}
+	advisers := []string{"internal/engine", "internal/kafka", "internal/phases", "internal/preflight", "internal/quorum",
+		"internal/recovery", "internal/revert"}
 	exempt := []string{
-		"internal/phases/person.go",              // shown beside the complete command
-		"internal/engine/diagnosis/diagnosis.go", // names commands that are running
+		"internal/phases/person.go",                // shown beside the complete command
+		"internal/recovery/diagnosis/diagnosis.go", // names commands that are running
 		// The catalog describes the steps of every migration.
 		"internal/phases/catalog/member.go", "internal/phases/catalog/upgrade.go", "internal/phases/changes/table.go",
 		// The consequences of a quorum plan are part of its digest, which must not depend on --config.
-		"internal/quorum/recovery/fork.go", "internal/quorum/recovery/grow.go", "internal/quorum/recovery/recover.go",
+		"internal/recovery/fork.go", "internal/recovery/grow.go", "internal/recovery/recover.go",
 	}
 	for _, f := range sources(t) {
 		if !slices.ContainsFunc(advisers, func(dir string) bool { return under(f.pkg, dir) }) || slices.Contains(exempt, f.at) {

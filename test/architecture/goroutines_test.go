@@ -9,10 +9,10 @@ import (
 
 // A panic in any goroutine ends the process, and with it every migration of the service.
 func TestGoroutinesOfAMigration_ContainTheirPanics(t *testing.T) {
-	packages := []string{"engine/orchestrate", "engine/observe", "engine/execute", "engine/drill", "kafka/canary", "kafka/kafkaread", "preflight/survey", "server/notify", "remote/noderead"}
+	packages := []string{"engine/orchestrate", "engine/observe", "engine/execute", "engine/nodectl", "engine/drill",
+		"kafka/canary", "kafka/kafkaread", "preflight/survey", "server/notify", "remote/noderead"}
 	exempt := []string{
 		"internal/engine/observe/nodes.go", // closes connections at shutdown
-		"internal/engine/execute/quorum",   // runs in a command, not in the service
 		"internal/engine/execute/znode",    // the ZooKeeper session outlives every context
 	}
 	requirePackages(t, packages)

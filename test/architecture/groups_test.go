@@ -10,7 +10,8 @@ import (
 )
 
 // groups are the directories of internal/. Each may import only those before it.
-var groups = []string{"base", "kafka", "zkread", "configgen", "config", "remote", "phases", "revert", "quorum", "datadir", "history", "engine", "preflight", "server", "rehearse"}
+var groups = []string{"base", "kafka", "zkread", "configgen", "config", "remote", "phases", "revert", "quorum", "datadir", "history", "engine",
+	"preflight", "recovery", "server", "rehearse"}
 
 func groupOf(pkg string) (name string, ok bool) {
 	below, ok := strings.CutPrefix(strings.TrimPrefix(pkg, module), "internal/")
@@ -36,6 +37,50 @@ func TestGroups_ImportOnlyEarlierGroups(t *testing.T) {
 			}
 		}
 	}
+}
+
+// Quorum recovery has its own plans, journal and permits. Only the commands and the service use it.
+func TestRecovery_IsALeaf(t *testing.T) {
+	const recovery, engine = "internal/recovery", "internal/engine"
+	shared := []string{engine + "/nodectl", engine + "/permit"}
+	requirePackages(t, []string{"recovery/steps", "engine/execute"})
+	imports := importGraph(t)
+	for pkg := range imports {
+		for _, dep := range dependencies(imports, pkg) {
+			if under(pkg, engine) && under(dep, recovery) {
+				t.Errorf("%s depends on %s: the engine must work without quorum recovery", pkg, dep)
+			}
+			if under(pkg, recovery) && under(dep, engine) && !slices.Contains(shared, dep) {
+				t.Errorf("%s depends on %s: quorum recovery shares only %v with the engine", pkg, dep, shared)
+			}
+		}
+	}
+}
+
+// importGraph maps each package to the packages of this module that it imports.
+func importGraph(t *testing.T) map[string][]string {
+	imports := map[string][]string{}
+	for _, f := range sources(t) {
+		for _, imp := range f.imports() {
+			if pkg, ours := strings.CutPrefix(imp, module); ours {
+				imports[f.pkg] = append(imports[f.pkg], pkg)
+			}
+		}
+	}
+	return imports
+}
+
+// dependencies returns the packages that pkg imports, directly or transitively.
+func dependencies(imports map[string][]string, pkg string) []string {
+	found := []string{pkg}
+	for i := 0; i < len(found); i++ {
+		for _, dep := range imports[found[i]] {
+			if !slices.Contains(found, dep) {
+				found = append(found, dep)
+			}
+		}
+	}
+	return found[1:]
 }
 
 func TestArchitecturePage_ListsTheGroupsInOrder(t *testing.T) {

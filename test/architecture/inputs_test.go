@@ -8,7 +8,8 @@ import (
 
 func TestInputs_AreReadWithinALimit(t *testing.T) {
 	// These read only what migrator, its lab or the kernel has written.
-	exempt := []string{"datadir/", "engine/recoveryrun/seen.go", "server/httpapi/sessionstore.go", "server/notify/file.go", "rehearse/lab/", "rehearse/detour.go",
+	exempt := []string{"datadir/", "recovery/recoveryrun/seen.go",
+		"server/httpapi/sessionstore.go", "server/notify/file.go", "rehearse/lab/", "rehearse/detour.go",
 		"remote/java", "remote/process_local.go", "remote/sshtest/", "remote/connect/kdctest/"}
 	for _, f := range sources(t) {
 		if under(f.pkg, "test") || slices.ContainsFunc(exempt, func(prefix string) bool { return strings.HasPrefix(f.at, "internal/"+prefix) }) {

@@ -11,7 +11,9 @@ import (
 // a decision can be replayed and tested without a cluster.
 var pure = []string{"base/calendar", "base/cmdline", "base/humanize", "base/lists", "base/sanitize", "base/shellquote", "base/slashpath", "base/textfile", "kafka/cluster", "kafka/configdef", "kafka/facts", "kafka/jaas", "kafka/kraftlog", "kafka/monitoring", "kafka/release", "kafka/traffic", "kafka/zksync",
 	"configgen", "config/yamlhint", "phases", "phases/catalog", "phases/changes", "phases/diffgroup", "phases/digests", "phases/gates", "phases/handover", "phases/plan", "phases/planner", "phases/record", "phases/restartorder",
-	"phases/runbook", "phases/schedule", "phases/upgrade", "revert", "quorum", "quorum/recovery", "history/series", "history/timeline", "engine/status", "engine/status/waves", "preflight/draft", "preflight/findings", "preflight/privileges"}
+	"phases/runbook", "phases/schedule", "phases/upgrade", "revert", "quorum",
+	"recovery", "history/series", "history/timeline", "engine/status", "engine/status/waves",
+	"preflight/draft", "preflight/findings", "preflight/privileges"}
 
 const module = "migrator/"
 

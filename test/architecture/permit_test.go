@@ -13,10 +13,12 @@ import (
 
 const (
 	executePackage     = "internal/engine/execute/"
+	nodectlPackage     = "internal/engine/nodectl/"
+	stepsPackage       = "internal/recovery/steps/"
 	orchestratePackage = "internal/engine/orchestrate/"
 )
 
-// mention is a selector such as permit.Grant, a call such as " given()", a composite literal such
+// mention is a selector such as permit.Grant, a call such as " guardStart()", a composite literal such
 // as "StartPermit{}", or one of its fields such as "Permit:".
 func mention(n ast.Node) string {
 	switch n := n.(type) {
@@ -40,16 +42,18 @@ func mention(n ast.Node) string {
 func TestPermit_HasOnePathFromTheDecisionToTheEffect(t *testing.T) {
 	checkUses(t, []useRule{
 		{"Permit:", "internal/", []string{"internal/phases/decide.go proceed", "internal/phases/dropped.go drops"}},
-		{"permit.Grant", "", []string{executePackage + "quorum_permit.go grant", orchestratePackage + "permit.go grant"}},
+		{"permit.Grant", "", []string{orchestratePackage + "permit.go grant", stepsPackage + "permit.go grant"}},
 		{"x.grant", orchestratePackage, []string{orchestratePackage + "act.go act"}},
 		{"x.act", orchestratePackage, []string{orchestratePackage + "perform.go perform"}},
 		{"x.perform", orchestratePackage, []string{orchestratePackage + "runner.go decide"}},
 		{"Executor.Do", "", []string{orchestratePackage + "act.go spawn"}},
-		// They pass the command to sendStop or to its checks. given refuses it.
-		{"Commands.Stop", executePackage, []string{executePackage + "drill.go drill", executePackage + "quorum_broker.go restartWithFile",
-			executePackage + "quorum_permit.go sendStopAndWait", executePackage + "quorum_permit.go stop", executePackage + "stop_units.go requireIndependentEnsemble"}},
-		// A new caller needs requireIndependent before it, as these have.
-		{" sendStop()", executePackage, []string{executePackage + "drill.go take", executePackage + "node.go stop", executePackage + "quorum_permit.go sendStopAndWait"}},
+		// They pass the command to SendStop or to its checks. Send refuses it.
+		{"Commands.Stop", executePackage, in(executePackage, "drill.go drill", "stop_checks.go requireIndependentEnsemble")},
+		{"Commands.Stop", nodectlPackage, nil},
+		{"Commands.Stop", stepsPackage, in(stepsPackage, "broker.go restartWithFile", "permit.go sendStopAndWait", "permit.go stop")},
+		// A new caller needs RequireIndependent before it, as these have.
+		{"nodectl.SendStop", "", append(in(executePackage, "drill.go take", "node.go stop"), stepsPackage+"permit.go sendStopAndWait")},
+		{" SendStop()", "", nil},
 	})
 }
 
@@ -57,6 +61,14 @@ func TestPermit_HasOnePathFromTheDecisionToTheEffect(t *testing.T) {
 type useRule struct {
 	suffix, below string
 	want          []string
+}
+
+// in prefixes each "FILE FUNCTION" with a directory.
+func in(dir string, functions ...string) []string {
+	for i := range functions {
+		functions[i] = dir + functions[i]
+	}
+	return functions
 }
 
 func checkUses(t *testing.T, rules []useRule) {
@@ -85,7 +97,7 @@ func checkUses(t *testing.T, rules []useRule) {
 }
 
 func TestPermit_GuardsEveryDisruptiveRequest(t *testing.T) {
-	guards := []string{"Disrupt", "q.disrupt", "q.disruptUntilDone"}
+	guards := []string{"nodectl.Disrupt", "q.disrupt", "q.disruptUntilDone"}
 	unseen := map[string]bool{"e.kafka.RaiseFeature": true, "kafkaadmin.RemoveVoter": true, "z.Back": true, "z.RaiseVersions": true, "z.RaiseLeaderEpochs": true, "zkHost.Run": true}
 	for _, f := range sources(t) {
 		ast.PreorderStack(f.ast, nil, func(n ast.Node, parents []ast.Node) bool {
@@ -98,7 +110,7 @@ func TestPermit_GuardsEveryDisruptiveRequest(t *testing.T) {
 				call, ok := parent.(*ast.CallExpr)
 				return ok && slices.Contains(guards, types.ExprString(call.Fun))
 			}) {
-				t.Errorf("%s: %s is used outside execute.Disrupt", f.fset.Position(n.Pos()), name)
+				t.Errorf("%s: %s is used outside nodectl.Disrupt", f.fset.Position(n.Pos()), name)
 			}
 			return true
 		})

@@ -2,16 +2,11 @@ package architecture
 
 import "testing"
 
-// A start command reaches a node only through sendStart, which applies the guard.
+// A start command reaches a node only through SendStart, which applies the guard.
 func TestStart_HasOnePathThroughTheGuard(t *testing.T) {
-	in := func(dir string, functions ...string) []string {
-		for i := range functions {
-			functions[i] = dir + functions[i]
-		}
-		return functions
-	}
 	checkUses(t, []useRule{
-		{"StartPermit{}", "", in("internal/", "engine/execute/quorum_start.go start", "phases/emptied.go permitByReplicas", "phases/gates/emptied.go ControllerStart")},
+		{"StartPermit{}", "", in("internal/", "phases/emptied.go permitByReplicas", "phases/gates/emptied.go ControllerStart",
+			"recovery/steps/start.go start")},
 		{"gates.ControllerStart", "", in("internal/", "engine/execute/drill.go giveStart", "phases/emptied.go PermitStart")},
 		{"phases.PermitStart", "", in(orchestratePackage, "act.go spawn")},
 		// Manual starts are guarded in the decision, so whatever replaces its actions guards them again.
@@ -19,12 +14,17 @@ func TestStart_HasOnePathThroughTheGuard(t *testing.T) {
 		{" WithoutUnsafeStarts()", "", in("internal/phases/", "decide.go Decide")},
 		{"phases.WithoutUnsafeStarts", "", in(orchestratePackage, "act.go onlyStarts")},
 		// startControllers and byHand only show the command to an operator.
-		{"Commands.Start", "internal/engine/execute/", in(executePackage, "drill.go giveStart", "drill.go startControllers", "person.go byHand", "quorum_start.go start")},
-		{" sendStart()", "", in(executePackage, "command.go obeyed", "drill.go giveStart", "node.go start", "quorum_start.go start")},
-		{" checkData()", executePackage, in(executePackage, "start_guard.go sendStart")},
-		{" guardStart()", "", in(executePackage, "start_guard.go checkData")},
-		// A new caller must not pass a start command. given refuses one.
-		{" command()", executePackage, in(executePackage, "archive.go archive", "archive.go archiveContents", "archive.go probeMkdir", "command.go given", "disrupt.go sendStop",
-			"install.go preserveProperties", "ownership.go chownPath", "quorum.go run", "reboot.go disable", "reboot.go enable", "start_guard.go resetsFailedUnit", "start_guard.go sendStart")},
+		{"Commands.Start", executePackage, in(executePackage, "drill.go giveStart", "drill.go startControllers", "person.go byHand")},
+		{"Commands.Start", nodectlPackage, nil},
+		{"Commands.Start", stepsPackage, in(stepsPackage, "start.go start")},
+		{"nodectl.SendStart", "", append(in(executePackage, "drill.go giveStart", "node.go start"), stepsPackage+"start.go start")},
+		{" SendStart()", "", in(nodectlPackage, "command.go AwaitStart")},
+		{" checkData()", nodectlPackage, in(nodectlPackage, "start_guard.go SendStart")},
+		{" guardStart()", "", in(nodectlPackage, "start_guard.go checkData")},
+		// A new caller must not pass a start command. Send refuses one.
+		{"nodectl.Run", "", append(in(executePackage, "archive.go archive", "archive.go archiveContents", "archive.go probeMkdir",
+			"install.go preserveProperties", "reboot.go disable", "reboot.go enable"), stepsPackage+"steps.go run")},
+		{" Run()", nodectlPackage, in(nodectlPackage, "command.go Send", "disrupt.go SendStop", "ownership.go Chown",
+			"start_guard.go SendStart", "start_guard.go resetsFailedUnit")},
 	})
 }

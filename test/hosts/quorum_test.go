@@ -15,7 +15,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/recovery"
 )
 
 // After a migration, full disks and network partitions must not be treated as a lost quorum. Then

@@ -13,6 +13,7 @@ import (
 
 	migrations "migrator/internal/config"
 	"migrator/internal/engine/execute"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/engine/permit"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
@@ -187,7 +188,7 @@ func (h *sudoHost) expectRefusal(attempt func() error, text string) {
 	h.t.Helper()
 	const showPID = "systemctl show -p MainPID kafka"
 	before := h.sh(showPID)
-	if err := attempt(); !errors.Is(err, execute.ErrNotBegun) || !strings.Contains(err.Error(), text) || h.sh(showPID) != before {
+	if err := attempt(); !errors.Is(err, nodectl.ErrNotBegun) || !strings.Contains(err.Error(), text) || h.sh(showPID) != before {
 		h.t.Errorf("got %v, want a refusal with %q and the same broker process", err, text)
 	}
 }

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/recovery"
+	"migrator/internal/recovery/recoveryrun"
 )
 
 // quorumStatus is the output of `quorum status --json`.

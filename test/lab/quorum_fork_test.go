@@ -21,7 +21,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/recovery"
 )
 
 // twoSites has controllers 3001 and 3002 with brokers 1 and 4 at site A, and controller

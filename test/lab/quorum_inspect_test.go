@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/quorum/quorumread"
+	"migrator/internal/quorum/metadir"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -43,7 +43,7 @@ func TestQuorumInspect_AgreesWithKafka(t *testing.T) {
 			for _, snapshot := range snapshots[:1+at%2] {
 				k.must(os.Link(snapshot, filepath.Join(dir, filepath.Base(snapshot))))
 			}
-			f, _, err := quorumread.Local(k.ctx, dir)
+			f, _, err := metadir.Local(k.ctx, dir)
 			k.must(err)
 			if how == "flipped" && f.Damage != "" { // an offset, epoch or format field, which Kafka does not validate
 				rejected++

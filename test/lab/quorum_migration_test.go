@@ -11,7 +11,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/recovery"
 	"migrator/internal/rehearse/lab"
 )
 

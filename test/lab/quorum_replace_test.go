@@ -14,8 +14,8 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/quorumread"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/quorum/metadir"
+	"migrator/internal/recovery"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -136,7 +136,7 @@ func TestQuorumAbort_AfterTheSeedDies(t *testing.T) {
 // checkVoterAddresses compares the voter records in a controller's log with the configured addresses.
 func (k *kraft) checkVoterAddresses(id int32) {
 	k.t.Helper()
-	f, _, err := quorumread.Local(k.ctx, k.DataDir(id))
+	f, _, err := metadir.Local(k.ctx, k.DataDir(id))
 	k.must(err)
 	if len(f.Log.Voters()) != 3 {
 		k.t.Fatalf("the voters are %v", f.Log.Voters())

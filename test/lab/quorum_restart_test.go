@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/recovery"
 )
 
 // With two voters, one paused process stalls the quorum, so the test waits for only one kill.

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/quorumread"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/quorum/metadir"
+	"migrator/internal/recovery"
 	"migrator/internal/rehearse/lab/porttest"
 )
 
@@ -157,7 +157,7 @@ func (k *kraft) startEmpty(ids ...int32) {
 // joinSurvivorToEmptyQuorum raises the epoch of the two empty controllers above that of controller
 // 3001, and then starts it. It truncates its metadata log, and all three appear healthy.
 func (k *kraft) joinSurvivorToEmptyQuorum() {
-	survivor, _, err := quorumread.Local(k.ctx, k.DataDir(3001))
+	survivor, _, err := metadir.Local(k.ctx, k.DataDir(3001))
 	k.must(err)
 	poll(k.ctx, k.t, "the empty quorum has a later epoch", func() bool {
 		leader := k.waitForVerdict(quorum.HistoryCut).Leader

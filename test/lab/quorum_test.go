@@ -19,11 +19,11 @@ import (
 	"github.com/creack/pty"
 
 	"migrator/internal/configgen"
-	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/quorumread"
-	"migrator/internal/quorum/recovery"
+	"migrator/internal/quorum/metadir"
+	"migrator/internal/recovery"
+	"migrator/internal/recovery/recoveryrun"
 	"migrator/test/docgen"
 )
 
@@ -167,7 +167,7 @@ func TestQuorum_RecoversFromABrokerDespiteKills(t *testing.T) {
 			s := k.status(10, quorum.Degraded)
 			k.expect(slices.Equal(s.VoterIDs(), voters[2:]) && len(s.Controllers) == len(k.ids), "all controllers to be listed, and only the survivor to vote")
 			rejoin := k.plan(k.advised(s, "rejoin"))
-			old, _, err := quorumread.Local(k.ctx, k.DataDir(voters[0]))
+			old, _, err := metadir.Local(k.ctx, k.DataDir(voters[0]))
 			k.must(err)
 			// A failed comparison lists no changes either, so the note must be that of two equal logs.
 			held, equal := rejoin.held(voters[0]), recovery.OnlyIn(voters[0], old.Log, old.Log)

@@ -25,8 +25,8 @@ areas:
   effects:
     - internal/engine/driverlock
     - internal/engine/execute
+    - internal/engine/nodectl
     - internal/engine/observe
-    - "!internal/engine/execute/quorum*"
     - "!internal/engine/execute/deliver.go"
   software:
     - internal/phases/upgrade
@@ -64,7 +64,7 @@ groups:
       - internal/config
       - internal/datadir/...
       - internal/engine/dryrun
-      - internal/engine/execute/start_guard.go
+      - internal/engine/nodectl/start_guard.go
       - internal/engine/execute/znode_states.go
       - internal/engine/fleet
       - internal/engine/orchestrate/reload.go
@@ -94,7 +94,7 @@ groups:
   - name: quorum
     tier: area
     suites: [quorum, quorum-matrix]
-    covers: [internal/quorum/..., internal/engine/diagnosis, internal/engine/recoveryrun, internal/engine/execute/quorum*, internal/engine/execute/start_guard.go, internal/engine/observe/quorum.go, internal/kafka/kafkaadmin, internal/kafka/kraftlog/..., cmd/migrator/quorum*]
+    covers: [internal/quorum/..., internal/recovery/..., internal/engine/nodectl, internal/engine/observe/quorum.go, internal/kafka/kafkaadmin, internal/kafka/kraftlog/..., cmd/migrator/quorum*]
 
   - name: logins
     tier: area
@@ -109,7 +109,7 @@ groups:
   - name: hosts
     tier: area
     suites: [hosts, layouts, access]
-    covers: [internal/remote, "!internal/remote/pod.go", internal/remote/noderead, internal/remote/ssh*, internal/engine/execute/command*, internal/engine/execute/node.go, internal/engine/*/reboot*, internal/preflight/draft, internal/preflight/hostsetup, internal/preflight/privileges, internal/preflight/survey, internal/kafka/monitoring, internal/*/*/monitoring.go]
+    covers: [internal/remote, "!internal/remote/pod.go", internal/remote/noderead, internal/remote/ssh*, internal/engine/execute/commanded.go, internal/engine/nodectl/command.go, internal/engine/nodectl/nodectl.go, internal/engine/execute/node.go, internal/engine/*/reboot*, internal/preflight/draft, internal/preflight/hostsetup, internal/preflight/privileges, internal/preflight/survey, internal/kafka/monitoring, internal/*/*/monitoring.go]
 
   - name: containers
     tier: area
@@ -120,7 +120,7 @@ groups:
       - cmd/migrator/pod.go
       - deploy/kubernetes
       - docs/examples/...
-      - internal/engine/execute/start_guard.go
+      - internal/engine/nodectl/start_guard.go
       - internal/phases/handover
       - internal/preflight/*/container*
       - internal/preflight/draft/pods.go

@@ -82,12 +82,12 @@ func TestSuites_CoverEverySourceFile(t *testing.T) {
 func TestGroups_MatchTheAreaOfAFile(t *testing.T) {
 	suites := ourSuites(t)
 	for file, want := range map[string]string{
-		"internal/engine/execute/quorum_logdir.go": "quorum",
-		"internal/remote/trial/trial.go":           "containers",
-		"internal/phases/gates/gate_software.go":   "simulation upgrades",
-		"internal/phases/decide.go":                "simulation faults service",
-		"internal/phases/decide_test.go":           "",
-		"go.mod":                                   "",
+		"internal/recovery/steps/logdir.go":      "quorum",
+		"internal/remote/trial/trial.go":         "containers",
+		"internal/phases/gates/gate_software.go": "simulation upgrades",
+		"internal/phases/decide.go":              "simulation faults service",
+		"internal/phases/decide_test.go":         "",
+		"go.mod":                                 "",
 	} {
 		var groups []string
 		for _, s := range suites {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
 )
@@ -20,22 +21,22 @@ func (e *Executor) archive(ctx context.Context, t Task) (Result, error) {
 	}
 	res := Result{Detail: "moved to " + t.Action.Argv[len(t.Action.Argv)-1]}
 	tried := false
-	err = persist(ctx, func() error {
-		running, err := mayRun(ctx, n, node)
+	err = nodectl.Persist(ctx, func() error {
+		running, err := nodectl.MayRun(ctx, n, node)
 		switch {
 		case err != nil:
 			return err
 		case running:
-			return fmt.Errorf("%s is still running, so its directory %s was not moved", label(n), t.Action.Path)
+			return fmt.Errorf("%s is still running, so its directory %s was not moved", nodectl.Label(n), t.Action.Path)
 		}
 		info, err := node.Stat(ctx, t.Action.Path)
 		switch {
 		case err != nil:
-			return fmt.Errorf("%s on %s: %w", t.Action.Path, label(n), err)
+			return fmt.Errorf("%s on %s: %w", t.Action.Path, nodectl.Label(n), err)
 		case info.Exists:
 			tried = true
-			err := command(ctx, node, n, "archive", t.Action.Argv)
-			if err == nil || wayBroke(err) {
+			err := nodectl.Run(ctx, node, n, "archive", t.Action.Argv)
+			if err == nil || nodectl.IsTransient(err) {
 				return err
 			}
 			res.Detail, err = archiveContents(ctx, node, n, t.Action, err)
@@ -57,7 +58,7 @@ func archiveContents(ctx context.Context, node remote.Node, n config.Node, a pla
 		file := path.Join(a.Path, name)
 		info, err := node.Stat(ctx, file)
 		if err != nil {
-			return "", fmt.Errorf("%s on %s: %w", file, label(n), err)
+			return "", fmt.Errorf("%s on %s: %w", file, nodectl.Label(n), err)
 		}
 		if info.Exists {
 			existing = append(existing, file)
@@ -66,9 +67,9 @@ func archiveContents(ctx context.Context, node remote.Node, n config.Node, a pla
 	if len(existing) == 0 {
 		return "the directory was left in place; it contains no quorum data", nil
 	}
-	err = command(ctx, node, n, "archive", []string{"mkdir", "-p", "--", a.Inside()})
+	err = nodectl.Run(ctx, node, n, "archive", []string{"mkdir", "-p", "--", a.Inside()})
 	if err == nil {
-		err = command(ctx, node, n, "archive", slices.Concat([]string{"mv", "--"}, existing, []string{a.Inside()}))
+		err = nodectl.Run(ctx, node, n, "archive", slices.Concat([]string{"mv", "--"}, existing, []string{a.Inside()}))
 	}
 	if err != nil {
 		return "", fmt.Errorf("%w; its contents cannot be moved into a subdirectory either: %w", renameErr, err)
@@ -83,11 +84,11 @@ func (e *Executor) checkPermanentStop(ctx context.Context, node remote.Node, n c
 		return err
 	}
 	for _, path := range []string{"/controller", "/migration"} {
-		limited, cancel := context.WithTimeout(ctx, lookLimit)
+		limited, cancel := context.WithTimeout(ctx, nodectl.QueryLimit)
 		allowed, err := e.zk.MayDelete(limited, path)
 		cancel()
 		if err == nil && !allowed { // an unreachable ZooKeeper does not imply a missing permission
-			return fmt.Errorf("%s was not stopped, because ZooKeeper would not allow migrator to delete %s afterward: give migrator the brokers' ZooKeeper credentials, or grant it the delete permission on the parent znode", label(n), path)
+			return fmt.Errorf("%s was not stopped, because ZooKeeper would not allow migrator to delete %s afterward: give migrator the brokers' ZooKeeper credentials, or grant it the delete permission on the parent znode", nodectl.Label(n), path)
 		}
 	}
 	return nil
@@ -99,13 +100,13 @@ func checkArchivable(ctx context.Context, node remote.Node, n config.Node, step 
 		if a.Kind != plan.Archive || a.Node == nil || *a.Node != n.ID {
 			continue
 		}
-		err := persist(ctx, func() error {
+		err := nodectl.Persist(ctx, func() error {
 			info, err := node.Stat(ctx, a.Path)
 			if err != nil || !info.Exists {
 				return err
 			}
 			subdirErr := probeMkdir(ctx, node, n, a.Inside())
-			if subdirErr == nil || wayBroke(subdirErr) {
+			if subdirErr == nil || nodectl.IsTransient(subdirErr) {
 				return subdirErr
 			}
 			if siblingErr := probeMkdir(ctx, node, n, a.Argv[len(a.Argv)-1]); siblingErr != nil {
@@ -114,7 +115,7 @@ func checkArchivable(ctx context.Context, node remote.Node, n config.Node, step 
 			return nil
 		})
 		if err != nil {
-			return fmt.Errorf("%s was not stopped, because its directory %s could not be archived afterward: %w", label(n), a.Path, err)
+			return fmt.Errorf("%s was not stopped, because its directory %s could not be archived afterward: %w", nodectl.Label(n), a.Path, err)
 		}
 	}
 	return nil
@@ -122,8 +123,8 @@ func checkArchivable(ctx context.Context, node remote.Node, n config.Node, step 
 
 // probeMkdir tests whether a directory can be created, and then removes it.
 func probeMkdir(ctx context.Context, node remote.Node, n config.Node, dir string) error {
-	if err := command(ctx, node, n, "test archiving on", []string{"mkdir", "-p", "--", dir}); err != nil {
+	if err := nodectl.Run(ctx, node, n, "test archiving on", []string{"mkdir", "-p", "--", dir}); err != nil {
 		return err
 	}
-	return command(ctx, node, n, "test archiving on", []string{"rmdir", "--", dir})
+	return nodectl.Run(ctx, node, n, "test archiving on", []string{"rmdir", "--", dir})
 }

@@ -10,6 +10,7 @@ import (
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/record"
 	"migrator/internal/zkread"
@@ -28,8 +29,8 @@ type way struct {
 // meanwhile. The transaction may have been applied, so each repeat begins with a probe.
 func (e *Executor) revertZnodesPersistently(ctx context.Context, t Task) (Result, error) {
 	res, err := e.revertZnodes(ctx, t)
-	disconnected := func() bool { return zooKeeperAway(err) || wayBroke(err) }
-	for end := time.Now().Add(wayLimit); disconnected() && time.Now().Before(end) && sleep.For(ctx, time.Second) == nil; {
+	disconnected := func() bool { return zooKeeperAway(err) || nodectl.IsTransient(err) }
+	for end := time.Now().Add(nodectl.ReconnectLimit); disconnected() && time.Now().Before(end) && sleep.For(ctx, time.Second) == nil; {
 		switch found, _, unreadable := e.probeZnodes(ctx, t); {
 		case found == ProbedDone:
 			return res, nil
@@ -87,18 +88,18 @@ func (e *Executor) revertZnodes(ctx context.Context, t Task) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if err := Disrupt(ctx, t.Permit, func() error { return z.endHold(ctx) }); err != nil {
+	if err := nodectl.Disrupt(ctx, t.Permit, func() error { return z.endHold(ctx) }); err != nil {
 		return Result{}, err
 	}
 	behind := statesBehind(w.states, t.Kept)
-	if err := Disrupt(ctx, t.Permit, func() error { return z.RaiseVersions(ctx, behind) }); err != nil {
+	if err := nodectl.Disrupt(ctx, t.Permit, func() error { return z.RaiseVersions(ctx, behind) }); err != nil {
 		return Result{}, err
 	}
 	if len(behind) > 0 {
 		detail += fmt.Sprintf("; %d partition states raised to the partition epoch that the brokers know", len(behind))
 	}
 	if stuck := stuckISRs(w.states, t.Kept); change.Controller != nil && len(stuck) > 0 {
-		if err := Disrupt(ctx, t.Permit, func() error { return z.RaiseLeaderEpochs(ctx, stuck) }); err != nil {
+		if err := nodectl.Disrupt(ctx, t.Permit, func() error { return z.RaiseLeaderEpochs(ctx, stuck) }); err != nil {
 			return Result{}, err
 		}
 		detail += fmt.Sprintf("; leader epoch raised in %d under-replicated partitions", len(stuck))
@@ -107,7 +108,7 @@ func (e *Executor) revertZnodes(ctx context.Context, t Task) (Result, error) {
 		detail += "; " + clearQuotas(ctx, z, t)
 	}
 	detail += "; their contents are in blob " + sha
-	if err = Disrupt(ctx, t.Permit, func() error { return z.Back(ctx, change) }); err == nil && z.deleteGuards(ctx) {
+	if err = nodectl.Disrupt(ctx, t.Permit, func() error { return z.Back(ctx, change) }); err == nil && z.deleteGuards(ctx) {
 		detail += "; the users migrator-guard-* were deleted"
 	}
 	return Result{Blob: sha, Detail: detail}, err
@@ -131,14 +132,14 @@ func (e *Executor) noneRuns(ctx context.Context) error {
 		if n.Role != cluster.Controller {
 			continue
 		}
-		err := persist(ctx, func() error {
+		err := nodectl.Persist(ctx, func() error {
 			look := e.isUp
 			if !n.Access.IsManual() {
-				look = func(ctx context.Context, n config.Node) (bool, error) { return mayRun(ctx, n, e.nodes[n.ID]) }
+				look = func(ctx context.Context, n config.Node) (bool, error) { return nodectl.MayRun(ctx, n, e.nodes[n.ID]) }
 			}
 			running, err := look(ctx, n)
 			if err == nil && running {
-				err = fmt.Errorf("%s is running: no znode is deleted while a controller could claim /controller again", label(n))
+				err = fmt.Errorf("%s is running: no znode is deleted while a controller could claim /controller again", nodectl.Label(n))
 			}
 			return err
 		})

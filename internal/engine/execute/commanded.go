@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
 )
@@ -37,7 +38,7 @@ func commanded(ctx context.Context, t Task, n config.Node, node remote.Node) (*n
 	if err != nil {
 		return nil, err
 	}
-	limited, cancel := context.WithTimeout(ctx, 2*lookLimit)
+	limited, cancel := context.WithTimeout(ctx, 2*nodectl.QueryLimit)
 	defer cancel()
 	if _, err := f.AtEnd(limited); err != nil {
 		_ = f.Close() // the error above says more
@@ -51,7 +52,7 @@ func commanded(ctx context.Context, t Task, n config.Node, node remote.Node) (*n
 func late(ctx context.Context, f *noderead.Commanded) (string, bool, error) {
 	limited, cancel := context.WithTimeout(ctx, lateLimit)
 	defer cancel()
-	tick := time.NewTicker(lookEvery)
+	tick := time.NewTicker(nodectl.PollInterval)
 	defer tick.Stop()
 	for {
 		got, err := f.Poll(limited)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
@@ -58,7 +59,7 @@ func TestACleanStopOfWhichACommandTells(t *testing.T) {
 			e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: remote.NewLocal()}}
 			do := Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}, Cursors: tt.cursors}
 			if tt.cursors != nil { // the earlier life has sent the command
-				if do.Permit = nil; command(t.Context(), e.nodes[n.ID], n, "stop", n.Commands.Stop) != nil {
+				if do.Permit = nil; nodectl.Run(t.Context(), e.nodes[n.ID], n, "stop", n.Commands.Stop) != nil {
 					t.Fatal("the stop command failed")
 				}
 			}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -126,7 +127,7 @@ func TestALinkCutAsTheEndOfALogIsRead(t *testing.T) {
 			way := &breaks{Node: remote.NewLocal()}
 			e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: way}}
 			begun := marked(t, e, n)
-			if err := command(t.Context(), way.Node, n, "stop", n.Commands.Stop); err != nil { // before a restart of the service
+			if err := nodectl.Run(t.Context(), way.Node, n, "stop", n.Commands.Stop); err != nil { // before a restart of the service
 				t.Fatal(err)
 			}
 			way.left = 3

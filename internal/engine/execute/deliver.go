@@ -2,11 +2,10 @@ package execute
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io/fs"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/remote"
 	"migrator/internal/remote/deliver"
 )
@@ -21,12 +20,12 @@ func (e *Executor) deliver(ctx context.Context, t Task, n config.Node, node remo
 	if t.Action.Before != "" {
 		var err error
 		if change.Before, err = e.blobs.Get(t.Action.Before); err != nil {
-			return fmt.Errorf("previous content of %s on %s: %w", t.Action.Path, label(n), err)
+			return fmt.Errorf("previous content of %s on %s: %w", t.Action.Path, nodectl.Label(n), err)
 		}
 	}
 	limited, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
-	err := persist(limited, func() error { return deliver.To(limited, node, n, change) })
+	err := nodectl.Persist(limited, func() error { return deliver.To(limited, node, n, change) })
 	if err == nil || t.Action.Before == "" || ctx.Err() != nil {
 		return err
 	}
@@ -34,16 +33,4 @@ func (e *Executor) deliver(ctx context.Context, t Task, n config.Node, node remo
 		return fmt.Errorf("%w; %s could not be restored either: %w", err, t.Action.Path, failed)
 	}
 	return err
-}
-
-// deliver comes before a step replaces a node's file, because the file shows that the step is done.
-func (q *Quorum) deliver(ctx context.Context, m member, after []byte) error {
-	if m.Deliver == nil {
-		return nil
-	}
-	before, err := m.disk.ReadFile(ctx, m.Properties)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	return deliver.To(ctx, m.disk, m.Node, deliver.Change{Migration: q.Cluster.Name, ClusterID: q.Plan.ClusterID, Before: before, After: after})
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/engine/permit"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
@@ -72,7 +73,7 @@ func TestStop_IsSentOnlyOnceAndOnlyWithAPermit(t *testing.T) {
 			do := task(plan.Stop, "stop", "isr-full")
 			do.Permit = tt.permit
 			res, err := h.on().Do(t.Context(), do)
-			if !errors.Is(err, ErrNotBegun) || res.MayArrive != tt.mayArrive || !h.runs {
+			if !errors.Is(err, nodectl.ErrNotBegun) || res.MayArrive != tt.mayArrive || !h.runs {
 				t.Errorf("%s: %+v, %v; the node received %v", name, res, err, h.heard)
 			}
 		})
@@ -99,7 +100,7 @@ func TestStop_OutlastsACommandWithoutAResponse(t *testing.T) {
 			}
 			begun := time.Now()
 			_, err := tt.host.on().Do(t.Context(), tt.task)
-			if took := time.Since(begun); err != nil || took >= doubtLimit != tt.waits {
+			if took := time.Since(begun); err != nil || took >= nodectl.DoubtLimit != tt.waits {
 				t.Errorf("%s: %v after %s", name, err, took)
 			}
 		})
@@ -113,7 +114,7 @@ func TestWriteAndInstall_AreRefusedForANodeThatWasStartedAgain(t *testing.T) {
 		do.Step.Actions = []plan.Action{task(plan.Stop, "stop").Action, do.Action}
 		e := h.on()
 		e.blobs = anyBlob{}
-		if _, err := e.Do(t.Context(), do); !errors.Is(err, ErrNotBegun) || len(h.heard) > 0 {
+		if _, err := e.Do(t.Context(), do); !errors.Is(err, nodectl.ErrNotBegun) || len(h.heard) > 0 {
 			t.Errorf("%s: %v; the node received %v", kind, err, h.heard)
 		}
 	}
@@ -135,7 +136,7 @@ func TestDrill_DoesNotKillWithoutAPermit(t *testing.T) {
 	e := h.on()
 	var missed atomic.Bool
 	err := e.take(t.Context(), Task{}, e.m.Nodes[0], plan.Action{Kind: plan.Kill, Argv: []string{"kill"}}, &missed)
-	if !errors.Is(err, ErrNotBegun) || !missed.Load() || !h.runs {
+	if !errors.Is(err, nodectl.ErrNotBegun) || !missed.Load() || !h.runs {
 		t.Errorf("%v; the node received %v", err, h.heard)
 	}
 }

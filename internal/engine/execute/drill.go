@@ -13,6 +13,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/engine/drill"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
@@ -29,7 +30,7 @@ const (
 )
 
 // ErrDrillInterrupted ends the recovery of a drill. The drill itself is repeated with a new permit.
-var ErrDrillInterrupted = fmt.Errorf("%w: the drill was interrupted, and all controllers are running again", ErrNotBegun)
+var ErrDrillInterrupted = fmt.Errorf("%w: the drill was interrupted, and all controllers are running again", nodectl.ErrNotBegun)
 
 // drill takes the active controller away and brings it back. After a restart
 // of the service in its middle the node may still be down: it is only started.
@@ -39,7 +40,7 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 	}
 	leader, epoch, err := e.leader(ctx, drill.AskAll)
 	if err != nil {
-		return Result{}, fmt.Errorf("%w: the active controller is unknown: %w", ErrNotBegun, err)
+		return Result{}, fmt.Errorf("%w: the active controller is unknown: %w", nodectl.ErrNotBegun, err)
 	}
 	n, ok := e.m.Node(leader)
 	if !ok {
@@ -49,7 +50,7 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 	if t.Action.Drill == "crash" {
 		take = plan.Action{Kind: plan.Kill, Argv: n.Commands.Kill}
 	}
-	if err := requireRestartable(ctx, e.m, e.nodes[n.ID], n, take.Argv); err != nil {
+	if err := nodectl.RequireRestartable(ctx, e.m, e.nodes[n.ID], n, take.Argv); err != nil {
 		return Result{}, err
 	}
 	var missed atomic.Bool
@@ -70,10 +71,10 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 	limits.Sync = t.Sync
 	r, err := drill.Run(ctx, t.Action.Drill, n.ID, e.probes(), commands, limits, nil)
 	if errors.Is(err, drill.ErrNotTaken) { // the cluster has changed since the gates passed
-		return Result{}, fmt.Errorf("%w: %s", ErrNotBegun, r.Why)
+		return Result{}, fmt.Errorf("%w: %s", nodectl.ErrNotBegun, r.Why)
 	}
 	if err == nil && !r.Passed && missed.Load() {
-		return Result{}, fmt.Errorf("%w: %s was not stopped, so the drill measured nothing: %s", ErrNotBegun, label(n), r.Why)
+		return Result{}, fmt.Errorf("%w: %s was not stopped, so the drill measured nothing: %s", nodectl.ErrNotBegun, nodectl.Label(n), r.Why)
 	}
 	run := &r.Drill
 	if err != nil {
@@ -105,8 +106,8 @@ func (e *Executor) restarting(n config.Node, c drill.Commands, reelected func(co
 // before it is seen to be down.
 func awaitEndOfProcess(ctx context.Context, n config.Node, node remote.Node, reelected func(context.Context) bool) error {
 	for end := time.Now().Add(returnLimit); ; {
-		err := await(ctx, n, node, false, lookEvery)
-		if !errors.Is(err, errUnmoved) || time.Now().After(end) {
+		err := nodectl.Await(ctx, n, node, false, nodectl.PollInterval)
+		if !errors.Is(err, nodectl.ErrNoEffect) || time.Now().After(end) {
 			return err
 		}
 		limited, cancel := context.WithTimeout(ctx, time.Second)
@@ -122,18 +123,18 @@ func awaitEndOfProcess(ctx context.Context, n config.Node, node remote.Node, ree
 // the process must be seen to go; missed says that it was not.
 func (e *Executor) take(ctx context.Context, t Task, n config.Node, a plan.Action, missed *atomic.Bool) error {
 	node := e.nodes[n.ID]
-	lost, err := sendStop(ctx, t.Permit, once, node, n, a)
-	missed.Store(lost || wayBroke(err) || errors.Is(err, ErrNotBegun))
+	lost, err := nodectl.SendStop(ctx, t.Permit, nodectl.Once, node, n, a)
+	missed.Store(lost || nodectl.IsTransient(err) || errors.Is(err, nodectl.ErrNotBegun))
 	switch {
 	case lost:
-		err = await(ctx, n, node, false, doubtLimit)
+		err = nodectl.Await(ctx, n, node, false, nodectl.DoubtLimit)
 		missed.Store(err != nil)
-	case ranAndFailed(err): // the process decides, not the command
+	case nodectl.RanAndFailed(err): // the process decides, not the command
 		if _, unmoved := e.requireStopping(ctx, t, n, node, false); unmoved == nil {
-			err = await(ctx, n, node, false, returnLimit)
+			err = nodectl.Await(ctx, n, node, false, returnLimit)
 		}
 	case err == nil && a.Kind == plan.Stop: // a stop script returns at once, and a start before the exit would do nothing
-		err = await(ctx, n, node, false, returnLimit)
+		err = nodectl.Await(ctx, n, node, false, returnLimit)
 	}
 	return err
 }
@@ -141,20 +142,20 @@ func (e *Executor) take(ctx context.Context, t Task, n config.Node, a plan.Actio
 // giveStart gives a controller its start command. One that was lost is given
 // again by whoever waits for the quorum.
 func (e *Executor) giveStart(ctx context.Context, n config.Node) error {
-	if runsAlready(ctx, n, e.nodes[n.ID]) {
+	if nodectl.RunsAlready(ctx, n, e.nodes[n.ID]) {
 		return nil
 	}
 	if err := e.requireFlagInFile(ctx, n); err != nil {
 		return err
 	}
-	_, err := sendStart(ctx, gates.ControllerStart(), once, e.nodes[n.ID], n, n.Commands.Start)
+	_, err := nodectl.SendStart(ctx, gates.ControllerStart(), nodectl.Once, e.nodes[n.ID], n, n.Commands.Start)
 	return err
 }
 
 func (e *Executor) requireFlagInFile(ctx context.Context, n config.Node) error {
 	file, err := e.nodes[n.ID].ReadFile(ctx, n.Properties)
 	if err != nil {
-		return fmt.Errorf("read %s on %s before its start: %w", n.Properties, label(n), err)
+		return fmt.Errorf("read %s on %s before its start: %w", n.Properties, nodectl.Label(n), err)
 	}
 	return requireMigrationFlag(n, file)
 }
@@ -162,7 +163,7 @@ func (e *Executor) requireFlagInFile(ctx context.Context, n config.Node) error {
 // requireMigrationFlag keeps a drill or a restart from starting a controller that would finalize the migration if it were elected.
 func requireMigrationFlag(n config.Node, file []byte) error {
 	if mode, err := configgen.Mode(file, n.Role); err != nil || mode != cluster.KRaftMigrating {
-		return fmt.Errorf("%s was not started, because it could finalize the migration: first restore zookeeper.metadata.migration.enable=true in %s", label(n), n.Properties)
+		return fmt.Errorf("%s was not started, because it could finalize the migration: first restore zookeeper.metadata.migration.enable=true in %s", nodectl.Label(n), n.Properties)
 	}
 	return nil
 }
@@ -184,12 +185,12 @@ func (e *Executor) startUntil(ctx context.Context, t Task, full func(context.Con
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer t.report(Progress{})
 	defer cancel()
-	tick := time.NewTicker(lookEvery)
+	tick := time.NewTicker(nodectl.PollInterval)
 	defer tick.Stop()
 	started := map[int32]time.Time{}
 	for {
 		unstarted := e.startControllers(ctx, t, started)
-		if unstarted != nil && !wayBroke(unstarted) {
+		if unstarted != nil && !nodectl.IsTransient(unstarted) {
 			return unstarted
 		}
 		ok, lacks, err := full(limited)

@@ -10,6 +10,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/configgen"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote"
@@ -25,7 +26,7 @@ func (e *Executor) since(ctx context.Context, t Task, n config.Node, node remote
 		}
 		var cursors []noderead.FileCursor
 		if err := json.Unmarshal([]byte(text), &cursors); err != nil {
-			return nil, fmt.Errorf("log cursors of %s: %w", label(n), err)
+			return nil, fmt.Errorf("log cursors of %s: %w", nodectl.Label(n), err)
 		}
 		return cursors, nil
 	}
@@ -41,7 +42,7 @@ func (e *Executor) since(ctx context.Context, t Task, n config.Node, node remote
 // readable logs leaves no proof at all, and loses nothing by its end: that it was
 // told to stop and went has to do.
 func (e *Executor) howItEnded(ctx context.Context, n config.Node, node remote.Node, logs heardOf) (clean bool, how string) {
-	_ = persist(ctx, func() error {
+	_ = nodectl.Persist(ctx, func() error {
 		line, seen, err := logs(ctx)
 		if seen {
 			clean, how = true, "clean: "+line
@@ -86,13 +87,13 @@ func (e *Executor) listen(ctx context.Context, t Task, n config.Node, node remot
 	}
 	var cursors []noderead.FileCursor
 	err = triesFor(t)(ctx, func() (err error) {
-		limited, cancel := context.WithTimeout(ctx, 2*lookLimit) // the stop needs the step's time
+		limited, cancel := context.WithTimeout(ctx, 2*nodectl.QueryLimit) // the stop needs the step's time
 		defer cancel()
 		cursors, err = e.since(limited, t, n, node)
 		return err
 	})
-	if err = notBegun(t, err); errors.Is(err, ErrNotBegun) {
-		return nil, func() {}, fmt.Errorf("record the server log position of %s: %w", label(n), err)
+	if err = notBegun(t, err); errors.Is(err, nodectl.ErrNotBegun) {
+		return nil, func() {}, fmt.Errorf("record the server log position of %s: %w", nodectl.Label(n), err)
 	}
 	return fileLines(n, node, cursors, err, noderead.ShutDown), func() {}, nil
 }
@@ -133,7 +134,7 @@ func first(events []noderead.Event, kinds ...noderead.Kind) (line string, seen b
 // stop. Where migrations.yaml names the folders, the file may name those inside a
 // container, in the same order.
 func cleanFile(ctx context.Context, n config.Node, node remote.Node) (bool, error) {
-	limited, cancel := context.WithTimeout(ctx, lookLimit)
+	limited, cancel := context.WithTimeout(ctx, nodectl.QueryLimit)
 	defer cancel()
 	dirs, err := partitionDirs(limited, n, node)
 	if err != nil {
@@ -165,7 +166,7 @@ func endsUnheard(n config.Node, t Task) bool {
 
 // newestError returns the root cause of the last error in a node's server logs, if there is one.
 func newestError(ctx context.Context, t Task, n config.Node, node remote.Node) string {
-	ctx, cancel := context.WithTimeout(ctx, lookLimit)
+	ctx, cancel := context.WithTimeout(ctx, nodectl.QueryLimit)
 	defer cancel()
 	running, _ := t.Snapshot.Running[n.ID].Get()
 	found := noderead.RecentErrors(ctx, node, n, running, time.Now())

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/remote"
 )
 
@@ -24,18 +24,8 @@ func (e *Executor) hook(ctx context.Context, t Task) (Result, error) {
 	case err != nil:
 		return Result{}, fmt.Errorf("the hook %s: %w", t.Action.ID, err)
 	case res.Exit != 0:
-		return Result{}, fmt.Errorf("the hook %s: %s exited with code %d: %s", t.Action.ID, t.Action.Argv[0], res.Exit, said(res))
+		return Result{}, fmt.Errorf("the hook %s: %s exited with code %d: %s", t.Action.ID, t.Action.Argv[0], res.Exit, nodectl.Output(res))
 	default:
-		return Result{Detail: "exited 0: " + said(res)}, nil
+		return Result{Detail: "exited 0: " + nodectl.Output(res)}, nil
 	}
-}
-
-// said is the end of what a command printed, its complaints first.
-func said(res remote.Result) string {
-	for _, text := range []string{res.Stderr, res.Stdout} {
-		if text = strings.TrimSpace(text); text != "" {
-			return lastLines(text, 5)
-		}
-	}
-	return "no output"
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
@@ -80,7 +81,7 @@ func (*hungHost) Stat(_ context.Context, path string) (remote.Info, error) {
 // systemctl is-active already fails while the broker is shutting down. Reading the server log at
 // that point would mistake a clean shutdown for an unclean one and block the rolling restart.
 func TestStop_HostHangsDuringShutdown(t *testing.T) {
-	for _, tailDelay := range []time.Duration{0, 2 * wayLimit} {
+	for _, tailDelay := range []time.Duration{0, 2 * nodectl.ReconnectLimit} {
 		synctest.Test(t, func(t *testing.T) {
 			n := config.Node{Node: cluster.Node{ID: 7, Role: cluster.Broker}, Properties: "/p", Logs: config.Logs{Files: []string{"server.log"}},
 				Commands: config.Commands{Running: []string{"systemctl", "is-active", "--quiet", "kafka"}, Stop: []string{"systemctl", "stop", "kafka"}}}

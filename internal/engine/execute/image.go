@@ -13,10 +13,11 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/quorum/quorumread"
+	"migrator/internal/quorum/metadir"
 	"migrator/internal/remote"
 )
 
@@ -102,7 +103,7 @@ func (e *Executor) controllerLogs(ctx context.Context, step plan.Step) ([]*kraft
 		wg.Go(func() {
 			defer panics.Contain(ctx)
 			if logs[i], errs[i] = e.controllerLog(ctx, n, step); errs[i] != nil {
-				errs[i] = fmt.Errorf("%s: %w", label(n), errs[i])
+				errs[i] = fmt.Errorf("%s: %w", nodectl.Label(n), errs[i])
 			}
 		})
 	}
@@ -116,7 +117,7 @@ func (e *Executor) controllerLog(ctx context.Context, n config.Node, step plan.S
 		return nil, remote.ErrByHand
 	}
 	for _, dir := range logPlaces(n, step) {
-		folder, err := quorumread.Folder(ctx, disk, dir)
+		folder, err := metadir.Folder(ctx, disk, dir)
 		if err != nil {
 			return nil, err
 		}

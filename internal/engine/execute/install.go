@@ -11,6 +11,7 @@ import (
 
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
@@ -29,7 +30,7 @@ func (e *Executor) install(ctx context.Context, t Task) (Result, error) {
 	if err := requireStopped(limited, t, n, node); err != nil {
 		return Result{}, err
 	}
-	oldPerms, err := statOwners(limited, n, node, t.Action.Path)
+	oldPerms, err := nodectl.StatOwners(limited, n, node, t.Action.Path)
 	if err != nil {
 		return Result{}, err
 	}
@@ -38,7 +39,7 @@ func (e *Executor) install(ctx context.Context, t Task) (Result, error) {
 	if installErr == nil {
 		verified, installErr = e.verifyInstall(limited, n, node, t.Action)
 	}
-	restoreCtx, cancelRestore := context.WithTimeout(ctx, unseenLimit)
+	restoreCtx, cancelRestore := context.WithTimeout(ctx, nodectl.UnseenLimit)
 	defer cancelRestore()
 	replaced, err := e.preserveProperties(restoreCtx, n, node, t.Action, oldPerms)
 	if replaced || t.Try > 1 { // this try or an earlier one may have left the package's owner
@@ -58,12 +59,12 @@ func (e *Executor) install(ctx context.Context, t Task) (Result, error) {
 // the outcome.
 func runToCompletion(ctx context.Context, node remote.Node, n config.Node, a plan.Action) error {
 	for {
-		lost, err := given(ctx, persist, node, n, a)
+		lost, err := nodectl.Send(ctx, nodectl.Persist, node, n, a)
 		if !lost || err != nil {
 			return err
 		}
-		if err := sleep.For(ctx, doubtLimit); err != nil {
-			return fmt.Errorf("%s %s: %w", a.Kind, label(n), remote.ErrLost)
+		if err := sleep.For(ctx, nodectl.DoubtLimit); err != nil {
+			return fmt.Errorf("%s %s: %w", a.Kind, nodectl.Label(n), remote.ErrLost)
 		}
 	}
 }
@@ -71,9 +72,9 @@ func runToCompletion(ctx context.Context, node remote.Node, n config.Node, a pla
 // preserveProperties restores the planned properties file with its previous owner and mode. A new
 // controller may have no file yet; in that case, a file created by the installation is moved to a
 // backup path.
-func (e *Executor) preserveProperties(ctx context.Context, n config.Node, node remote.Node, a plan.Action, oldPerms []filePerm) (replaced bool, err error) {
+func (e *Executor) preserveProperties(ctx context.Context, n config.Node, node remote.Node, a plan.Action, oldPerms []nodectl.FilePerm) (replaced bool, err error) {
 	var current []byte
-	err = persist(ctx, func() (err error) { current, err = node.ReadFile(ctx, a.Path); return err })
+	err = nodectl.Persist(ctx, func() (err error) { current, err = node.ReadFile(ctx, a.Path); return err })
 	expect := remote.Expect{SHA256: remote.Sum(current)}
 	if errors.Is(err, fs.ErrNotExist) {
 		expect, err = remote.Expect{Absent: true}, nil
@@ -82,24 +83,24 @@ func (e *Executor) preserveProperties(ctx context.Context, n config.Node, node r
 		return false, err
 	}
 	if a.After == "" {
-		return false, command(ctx, node, n, "move aside the properties file that the installation created on", []string{"mv", "--", a.Path, remote.BackupPath(a.Path, expect.SHA256)})
+		return false, nodectl.Run(ctx, node, n, "move aside the properties file that the installation created on", []string{"mv", "--", a.Path, remote.BackupPath(a.Path, expect.SHA256)})
 	}
 	data, err := e.blobs.Get(a.After)
 	if err == nil && len(oldPerms) > 0 && !expect.Absent { // chmod before writing, because the packaged file is world-readable
-		err = chownPath(ctx, n, node, "chmod", strconv.FormatUint(oldPerms[0].mode, 8), a.Path)
+		err = nodectl.Chown(ctx, n, node, "chmod", strconv.FormatUint(oldPerms[0].Mode, 8), a.Path)
 	}
 	if err == nil {
 		options := remote.WriteOptions{Expect: expect}
 		if len(oldPerms) > 0 {
-			options.Mode = fs.FileMode(oldPerms[0].mode)
+			options.Mode = fs.FileMode(oldPerms[0].Mode)
 		}
 		_, err = replaceFile(ctx, node, a.Path, data, options)
 	}
 	if err == nil && len(oldPerms) > 0 {
-		err = chownPath(ctx, n, node, "chown", oldPerms[0].uid+":"+oldPerms[0].gid, a.Path)
+		err = nodectl.Chown(ctx, n, node, "chown", oldPerms[0].UID+":"+oldPerms[0].GID, a.Path)
 	}
 	if err != nil {
-		return true, fmt.Errorf("the installation replaced %s on %s, and it cannot be restored: %w", a.Path, label(n), err)
+		return true, fmt.Errorf("the installation replaced %s on %s, and it cannot be restored: %w", a.Path, nodectl.Label(n), err)
 	}
 	return true, nil
 }
@@ -112,15 +113,15 @@ func (e *Executor) requirePlannedFile(ctx context.Context, t Task, n config.Node
 		return nil
 	}
 	var current []byte
-	err := persist(ctx, func() (err error) { current, err = node.ReadFile(ctx, n.Properties); return err })
+	err := nodectl.Persist(ctx, func() (err error) { current, err = node.ReadFile(ctx, n.Properties); return err })
 	sum := remote.Sum(current)
 	if err != nil || !slices.ContainsFunc(t.Step.Actions, func(a plan.Action) bool {
 		return a.Kind == plan.Write && *a.Node == n.ID && (a.Before == sum || a.After == sum)
 	}) {
-		return errors.Join(fmt.Errorf("%s was not started, because %s no longer has the planned content", label(n), n.Properties), err)
+		return errors.Join(fmt.Errorf("%s was not started, because %s no longer has the planned content", nodectl.Label(n), n.Properties), err)
 	}
 	if sum == t.Step.Writes(n.ID) && t.migratesWithOldVersion() {
-		return fmt.Errorf("%s was not started, because it would enter migration mode without Kafka %s", label(n), t.Step.Installs()[n.ID])
+		return fmt.Errorf("%s was not started, because it would enter migration mode without Kafka %s", nodectl.Label(n), t.Step.Installs()[n.ID])
 	}
 	return nil
 }
@@ -134,9 +135,9 @@ func (t Task) migratesWithOldVersion() bool {
 
 // makeReadable gives the properties file to the node's user, if that user is known and cannot read it.
 func makeReadable(ctx context.Context, n config.Node, node remote.Node) error {
-	user, err := resolveAccount(ctx, n, node)
-	if err != nil || user.isRootOrUnknown() {
+	user, err := nodectl.ResolveAccount(ctx, n, node)
+	if err != nil || user.IsRootOrUnknown() {
 		return nil // the start shows whether the node can read it
 	}
-	return fileOwner{account: user}.grantRead(ctx, n, node)
+	return user.GrantRead(ctx, n, node)
 }

@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/configgen"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
@@ -20,9 +21,9 @@ func (e *Executor) writeMeta(ctx context.Context, t Task) (res Result, err error
 	if err != nil {
 		return Result{}, err
 	}
-	err = persist(ctx, func() (err error) { res.Detail, err = writeMetaOn(ctx, node, t); return err })
+	err = nodectl.Persist(ctx, func() (err error) { res.Detail, err = writeMetaOn(ctx, node, t); return err })
 	if err != nil {
-		return Result{}, fmt.Errorf("%s of %s: %w", t.Action.Path, label(n), err)
+		return Result{}, fmt.Errorf("%s of %s: %w", t.Action.Path, nodectl.Label(n), err)
 	}
 	return res, nil
 }
@@ -67,7 +68,7 @@ func (e *Executor) unregister(ctx context.Context, t Task) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, lookLimit)
+	ctx, cancel := context.WithTimeout(ctx, nodectl.QueryLimit)
 	defer cancel()
 	return Result{Detail: "unregistered"}, e.kafka.UnregisterBroker(ctx, leader, t.Member.Node)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
@@ -15,16 +16,8 @@ import (
 	"migrator/internal/remote/noderead"
 )
 
-const (
-	lookEvery  = 200 * time.Millisecond
-	lookLimit  = 5 * time.Second
-	startLimit = 30 * time.Second // for the process to exist; that it serves is the gates' matter
-	// unseenLimit is for a start of which nobody knows: its way breaks again and again.
-	unseenLimit = 2 * time.Minute
-	doubtLimit  = 10 * time.Second // a start in doubt is repeated only after "not running" for so long
-	// formatLimit is how long a format command cut off from a killed service may still take.
-	formatLimit = 20 * time.Second
-)
+// formatLimit is how long a format command cut off from a killed service may still take.
+const formatLimit = 20 * time.Second
 
 // stop gives the stop command and waits until the process is gone. Never
 // SIGKILL: a stop that takes longer than the step's limit ends as an error,
@@ -48,7 +41,7 @@ func (e *Executor) stop(ctx context.Context, t Task) (res Result, err error) {
 	defer cancel()
 	if (n.Role == cluster.Controller || t.Member != nil) && downAlready(limited, n, node) {
 		if failedSinceGates(t, n) {
-			return Result{}, fmt.Errorf("%w: %s has exited since the gates passed", ErrNotBegun, label(n))
+			return Result{}, fmt.Errorf("%w: %s has exited since the gates passed", nodectl.ErrNotBegun, nodectl.Label(n))
 		}
 		return Result{Detail: "the node was not running, so nothing was stopped"}, nil
 	}
@@ -63,14 +56,14 @@ func (e *Executor) stop(ctx context.Context, t Task) (res Result, err error) {
 	baseline := func() *facts.Drill { return nil }
 	if t.Permit != nil {
 		baseline = e.watchFailover(limited, t, n)
-		lost, err = sendStop(limited, t.Permit, triesFor(t), node, n, t.Action)
+		lost, err = nodectl.SendStop(limited, t.Permit, triesFor(t), node, n, t.Action)
 		sent = time.Now()
 	}
 	if notStarted := new(remote.NotStartedError); errors.As(err, &notStarted) {
 		return Result{}, notBegun(t, err)
 	}
 	switch { // the process decides, not the command
-	case ranAndFailed(err): // some scripts send the signal, and fail when they tire of waiting
+	case nodectl.RanAndFailed(err): // some scripts send the signal, and fail when they tire of waiting
 		if _, unmoved := e.requireStopping(limited, t, n, node, false); unmoved != nil {
 			return Result{}, err
 		}
@@ -81,8 +74,8 @@ func (e *Executor) stop(ctx context.Context, t Task) (res Result, err error) {
 			return res, err
 		}
 	}
-	if waitErr := await(limited, n, node, false, e.m.Gates.StepTimeout); waitErr != nil {
-		return Result{}, fmt.Errorf("%s did not stop within %s (migrator does not kill it): %w", label(n), e.m.Gates.StepTimeout, cmp.Or(err, waitErr))
+	if waitErr := nodectl.Await(limited, n, node, false, e.m.Gates.StepTimeout); waitErr != nil {
+		return Result{}, fmt.Errorf("%s did not stop within %s (migrator does not kill it): %w", nodectl.Label(n), e.m.Gates.StepTimeout, cmp.Or(err, waitErr))
 	}
 	res = Result{Drill: baseline()}
 	if t.Step.Kind == plan.StopControllers { // nobody asks how, and no controller is left while its last line is waited for
@@ -101,7 +94,7 @@ func (e *Executor) stop(ctx context.Context, t Task) (res Result, err error) {
 // downAlready: somebody stopped the controller before us, as the alarms ask for.
 // How it ended is not ours to prove, and a controller loses nothing by it.
 func downAlready(ctx context.Context, n config.Node, node remote.Node) bool {
-	running, err := mayRun(ctx, n, node)
+	running, err := nodectl.MayRun(ctx, n, node)
 	return err == nil && !running
 }
 
@@ -121,7 +114,7 @@ func (e *Executor) write(ctx context.Context, t Task) (Result, error) {
 	}
 	data, err := e.blobs.Get(t.Action.After)
 	if err != nil {
-		return Result{}, fmt.Errorf("content for %s on %s: %w", t.Action.Path, label(n), err)
+		return Result{}, fmt.Errorf("content for %s on %s: %w", t.Action.Path, nodectl.Label(n), err)
 	}
 	if err := requireStopped(ctx, t, n, node); err != nil {
 		return Result{}, err
@@ -138,9 +131,9 @@ func (e *Executor) write(ctx context.Context, t Task) (Result, error) {
 	case inPlace:
 		return Result{Detail: "already in place"}, e.deliver(ctx, t, n, node, data)
 	case errors.As(err, new(*remote.ChangedError)):
-		return Result{}, fmt.Errorf("%s on %s has changed since the plan was built; restore the approved content, or revert: %w", t.Action.Path, label(n), err)
+		return Result{}, fmt.Errorf("%s on %s has changed since the plan was built; restore the approved content, or revert: %w", t.Action.Path, nodectl.Label(n), err)
 	case err != nil:
-		return Result{}, fmt.Errorf("write %s on %s: %w", t.Action.Path, label(n), err)
+		return Result{}, fmt.Errorf("write %s on %s: %w", t.Action.Path, nodectl.Label(n), err)
 	}
 	return Result{Detail: "written and verified"}, e.deliver(ctx, t, n, node, data)
 }
@@ -148,7 +141,7 @@ func (e *Executor) write(ctx context.Context, t Task) (Result, error) {
 // replaceFile repeats a write whose connection breaks. inPlace reports that the file already had the
 // content, perhaps from an attempt whose response was lost.
 func replaceFile(ctx context.Context, node remote.Node, path string, data []byte, options remote.WriteOptions) (inPlace bool, err error) {
-	err = persist(ctx, func() error { return node.WriteFile(ctx, path, data, options) })
+	err = nodectl.Persist(ctx, func() error { return node.WriteFile(ctx, path, data, options) })
 	if changed, ok := errors.AsType[*remote.ChangedError](err); ok && changed.Got == remote.Sum(data) {
 		return true, nil
 	}
@@ -178,13 +171,13 @@ func (e *Executor) formatted(ctx context.Context, t Task, n config.Node, node re
 	if found == ProbedDone {
 		return Result{Detail: how}, nil
 	}
-	lost, failed := given(ctx, persist, node, n, t.Action)
+	lost, failed := nodectl.Send(ctx, nodectl.Persist, node, n, t.Action)
 	look := e.probeFormat
 	if lost {
 		look = e.probeFormatting // where it was begun it goes on
 	}
 	if found, how, err = look(ctx, t); lost && err == nil && found == ProbedNotDone {
-		_, failed = given(ctx, persist, node, n, t.Action) // it was never begun
+		_, failed = nodectl.Send(ctx, nodectl.Persist, node, n, t.Action) // it was never begun
 		found, how, err = e.probeFormatting(ctx, t)
 	}
 	switch {
@@ -196,7 +189,7 @@ func (e *Executor) formatted(ctx context.Context, t Task, n config.Node, node re
 	case failed != nil:
 		return Result{}, failed
 	case found != ProbedDone:
-		return Result{}, fmt.Errorf("%s: the format command ran, but %s", label(n), how)
+		return Result{}, fmt.Errorf("%s: the format command ran, but %s", nodectl.Label(n), how)
 	}
 	return Result{Detail: "formatted"}, nil
 }
@@ -206,7 +199,7 @@ func (e *Executor) formatted(ctx context.Context, t Task, n config.Node, node re
 func (e *Executor) probeFormatting(ctx context.Context, t Task) (Probed, string, error) {
 	limited, cancel := context.WithTimeout(ctx, formatLimit)
 	defer cancel()
-	tick := time.NewTicker(lookEvery)
+	tick := time.NewTicker(nodectl.PollInterval)
 	defer tick.Stop()
 	for {
 		found, how, err := e.probeFormat(ctx, t)
@@ -235,7 +228,7 @@ func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
 	if err := e.requirePlannedFile(ctx, t, n, node); err != nil {
 		return Result{}, err
 	}
-	running, err := e.awaitOldProcess(ctx, n, node)
+	running, err := nodectl.AwaitOldProcess(ctx, n, node, e.m.Gates.StepTimeout)
 	if err != nil {
 		return Result{}, err
 	}
@@ -243,21 +236,21 @@ func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
 		return Result{Detail: "the node was already running"}, nil
 	}
 	if t.KeepsMigrating() {
-		if err := persist(ctx, func() error { return e.requireFlagInFile(ctx, n) }); err != nil {
+		if err := nodectl.Persist(ctx, func() error { return e.requireFlagInFile(ctx, n) }); err != nil {
 			return Result{}, err
 		}
 	}
 	if t.Step.Mode == cluster.ZK || t.Step.Mode == cluster.ZKMigrating {
 		e.awaitSessionExpiry(ctx, t, n, node)
 	}
-	lost, err := sendStart(ctx, t.Start, persist, node, n, t.Action.Argv)
+	lost, err := nodectl.SendStart(ctx, t.Start, nodectl.Persist, node, n, t.Action.Argv)
 	if err != nil {
 		return Result{}, err
 	}
-	limited, cancel := context.WithTimeout(ctx, unseenLimit)
+	limited, cancel := context.WithTimeout(ctx, nodectl.UnseenLimit)
 	defer cancel()
-	if err := obeyed(limited, t.Start, node, n, t.Action.Argv, lost); err != nil {
-		return Result{}, fmt.Errorf("%s is not running %s after its start command: %w", label(n), startLimit, withConsole(ctx, node, n, err))
+	if err := nodectl.AwaitStart(limited, t.Start, node, n, t.Action.Argv, lost); err != nil {
+		return Result{}, fmt.Errorf("%s is not running %s after its start command: %w", nodectl.Label(n), nodectl.StartLimit, nodectl.WithConsole(ctx, node, n, err))
 	}
 	return Result{Detail: "started"}, nil
 }
@@ -267,7 +260,7 @@ func (e *Executor) probeRunning(ctx context.Context, t Task, want bool) (Probed,
 	if err != nil {
 		return ProbedUnknown, "", err
 	}
-	running, err := isRunning(ctx, n, node)
+	running, err := nodectl.IsRunning(ctx, n, node)
 	if err != nil {
 		return ProbedUnknown, "", err
 	}
@@ -285,9 +278,9 @@ func (e *Executor) probeStart(ctx context.Context, t Task) (Probed, string, erro
 	if err != nil {
 		return ProbedUnknown, "", err
 	}
-	limited, cancel := context.WithTimeout(ctx, doubtLimit)
+	limited, cancel := context.WithTimeout(ctx, nodectl.DoubtLimit)
 	defer cancel()
-	if err := await(limited, n, node, true, doubtLimit); err == nil {
+	if err := nodectl.Await(limited, n, node, true, nodectl.DoubtLimit); err == nil {
 		return ProbedDone, "the process is running", nil
 	}
 	if ctx.Err() != nil {
@@ -304,18 +297,18 @@ func (e *Executor) probeWrite(ctx context.Context, t Task) (Probed, string, erro
 	if n.Deliver != nil {
 		return ProbedNotDone, "the file does not show whether it was delivered; both are safe to repeat", nil
 	}
-	limited, cancel := context.WithTimeout(ctx, lookLimit)
+	limited, cancel := context.WithTimeout(ctx, nodectl.QueryLimit)
 	defer cancel()
 	info, err := node.Stat(limited, t.Action.Path)
 	if err != nil {
-		return ProbedUnknown, "", fmt.Errorf("%s on %s: %w", t.Action.Path, label(n), err)
+		return ProbedUnknown, "", fmt.Errorf("%s on %s: %w", t.Action.Path, nodectl.Label(n), err)
 	}
 	if !info.Exists {
 		return ProbedNotDone, "the file does not exist", nil
 	}
 	data, err := node.ReadFile(limited, t.Action.Path)
 	if err != nil {
-		return ProbedUnknown, "", fmt.Errorf("%s on %s: %w", t.Action.Path, label(n), err)
+		return ProbedUnknown, "", fmt.Errorf("%s on %s: %w", t.Action.Path, nodectl.Label(n), err)
 	}
 	if remote.Sum(data) == t.Action.After {
 		return ProbedDone, "the file has the planned content", nil
@@ -329,14 +322,14 @@ func (e *Executor) probeFormat(ctx context.Context, t Task) (Probed, string, err
 		return ProbedUnknown, "", err
 	}
 	var metas []noderead.Meta
-	err = persist(ctx, func() (err error) {
-		limited, cancel := context.WithTimeout(ctx, lookLimit)
+	err = nodectl.Persist(ctx, func() (err error) {
+		limited, cancel := context.WithTimeout(ctx, nodectl.QueryLimit)
 		defer cancel()
 		metas, err = noderead.MetaProperties(limited, node, n.LogDirs)
 		return err
 	})
 	if err != nil {
-		return ProbedUnknown, "", fmt.Errorf("meta.properties of %s: %w", label(n), err)
+		return ProbedUnknown, "", fmt.Errorf("meta.properties of %s: %w", nodectl.Label(n), err)
 	}
 	missing := 0
 	for _, m := range metas {
@@ -345,7 +338,7 @@ func (e *Executor) probeFormat(ctx context.Context, t Task) (Probed, string, err
 			continue
 		}
 		if err := sameCluster(m, t.ClusterID, n.ID); err != nil {
-			return ProbedUnknown, "", fmt.Errorf("%s: %s %w. migrator never reformats a directory; move it away if it is not needed", label(n), m.Dir, err)
+			return ProbedUnknown, "", fmt.Errorf("%s: %s %w. migrator never reformats a directory; move it away if it is not needed", nodectl.Label(n), m.Dir, err)
 		}
 	}
 	if missing > 0 || len(metas) == 0 {

@@ -13,6 +13,7 @@ import (
 	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
 	"migrator/internal/engine/drill"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/phases/plan"
 )
 
@@ -42,13 +43,13 @@ func (e *Executor) byHand(t Task, n config.Node, take []string, missed *atomic.B
 	return drill.Commands{
 		TakenAt: func() time.Time { return gone },
 		Take: func(ctx context.Context) (err error) {
-			err = Disrupt(ctx, t.Permit, func() (err error) {
+			err = nodectl.Disrupt(ctx, t.Permit, func() (err error) {
 				t.report(Progress{Manual: personal(away, n, take)})
 				defer t.report(Progress{})
 				gone, err = e.untilGone(ctx, n)
 				return err
 			})
-			missed.Store(errors.Is(err, ErrNotBegun))
+			missed.Store(errors.Is(err, nodectl.ErrNotBegun))
 			return err
 		},
 		Return: func(ctx context.Context) error {
@@ -78,7 +79,7 @@ func (e *Executor) untilGone(ctx context.Context, n config.Node) (gone time.Time
 		case err == nil && !up:
 			return gone, nil
 		case !gone.IsZero() && time.Since(gone) > goesWithin:
-			return gone, fmt.Errorf("%s is no longer the active controller and was not stopped, so nothing was measured; %s repeats the drill with the current active controller", label(n), cmdline.For(e.m.Name, "migrator retry").Code())
+			return gone, fmt.Errorf("%s is no longer the active controller and was not stopped, so nothing was measured; %s repeats the drill with the current active controller", nodectl.Label(n), cmdline.For(e.m.Name, "migrator retry").Code())
 		}
 		if gone.IsZero() && time.Since(asked) >= leaderEvery {
 			asked = time.Now()
@@ -90,7 +91,7 @@ func (e *Executor) untilGone(ctx context.Context, n config.Node) (gone time.Time
 		}
 		select {
 		case <-ctx.Done():
-			return gone, fmt.Errorf("wait for the manual action on %s: %w", label(n), ctx.Err())
+			return gone, fmt.Errorf("wait for the manual action on %s: %w", nodectl.Label(n), ctx.Err())
 		case <-tick.C:
 		}
 	}
@@ -105,7 +106,7 @@ func (e *Executor) untilUp(ctx context.Context, n config.Node, want bool) error 
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("wait for the manual action on %s: %w", label(n), ctx.Err())
+			return fmt.Errorf("wait for the manual action on %s: %w", nodectl.Label(n), ctx.Err())
 		case <-tick.C:
 		}
 	}
@@ -115,13 +116,13 @@ func (e *Executor) untilUp(ctx context.Context, n config.Node, want bool) error 
 // that a person drives.
 func (e *Executor) isUp(ctx context.Context, n config.Node) (bool, error) {
 	if !n.Access.IsManual() {
-		return isRunning(ctx, n, e.nodes[n.ID])
+		return nodectl.IsRunning(ctx, n, e.nodes[n.ID])
 	}
-	limited, cancel := context.WithTimeout(ctx, lookLimit)
+	limited, cancel := context.WithTimeout(ctx, nodectl.QueryLimit)
 	defer cancel()
 	up, err := e.listens(limited, net.JoinHostPort(n.Host, strconv.Itoa(n.Port)))
 	if err != nil {
-		return false, fmt.Errorf("port of %s: %w", label(n), err)
+		return false, fmt.Errorf("port of %s: %w", nodectl.Label(n), err)
 	}
 	return up, nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
 )
@@ -23,7 +24,7 @@ func (e *Executor) enable(ctx context.Context, t Task) (Result, error) {
 	}
 	m, ok := n.Manager()
 	if !ok || !slices.Equal(t.Action.Argv, m.Enable()) {
-		return Result{Detail: "enabled"}, persist(ctx, func() error { return command(ctx, node, n, "enable", t.Action.Argv) })
+		return Result{Detail: "enabled"}, nodectl.Persist(ctx, func() error { return nodectl.Run(ctx, node, n, "enable", t.Action.Argv) })
 	}
 	state, err := queryBootState(ctx, n, node, m)
 	if err != nil {
@@ -36,11 +37,11 @@ func (e *Executor) enable(ctx context.Context, t Task) (Result, error) {
 	case "static", "indirect", "generated", "transient", "alias":
 		return Result{Detail: unchanged}, nil
 	}
-	err = persist(ctx, func() error { return command(ctx, node, n, "enable", t.Action.Argv) })
+	err = nodectl.Persist(ctx, func() error { return nodectl.Run(ctx, node, n, "enable", t.Action.Argv) })
 	switch {
 	case err == nil:
 		return Result{Detail: "enabled"}, nil
-	case strings.HasPrefix(state, "linked") && !wayBroke(err):
+	case strings.HasPrefix(state, "linked") && !nodectl.IsTransient(err):
 		return Result{Detail: unchanged}, nil
 	default:
 		return Result{}, fmt.Errorf("%w; the node would not start at boot: run %s on its host", err, cmdline.Of(t.Action.Argv).Code())
@@ -53,7 +54,7 @@ func queryBootState(ctx context.Context, n config.Node, node remote.Node, m conf
 	if m.Kind == "docker" {
 		args = []string{"inspect", "--type=container", "--format={{.HostConfig.RestartPolicy.Name}}", m.Unit}
 	}
-	text, _, err := asked(ctx, n, node, m, args...)
+	text, _, err := nodectl.QueryManager(ctx, n, node, m, args...)
 	return strings.TrimSpace(text), err
 }
 
@@ -68,11 +69,11 @@ func (e *Executor) disable(ctx context.Context, t Task) (Result, error) {
 		return Result{}, err
 	}
 	if _, stopped := noderead.UnitsOf(t.Action.Argv); len(stopped) > 0 { // disable --now
-		if err := persist(ctx, func() error { return requireIndependent(ctx, e.m, node, n, t.Action.Argv, forStop) }); err != nil {
+		if err := nodectl.Persist(ctx, func() error { return nodectl.RequireIndependent(ctx, e.m, node, n, t.Action.Argv, nodectl.ForStop) }); err != nil {
 			return Result{Detail: notDisabled + err.Error()}, ctx.Err()
 		}
 	}
-	err = persist(ctx, func() error { return command(ctx, node, n, "disable", t.Action.Argv) })
+	err = nodectl.Persist(ctx, func() error { return nodectl.Run(ctx, node, n, "disable", t.Action.Argv) })
 	if m, ok := n.Manager(); err != nil && ok && slices.Equal(t.Action.Argv, m.Disable()) && !errors.Is(err, context.Canceled) {
 		return Result{Detail: notDisabled + err.Error()}, nil
 	}

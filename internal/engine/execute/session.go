@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/configgen"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/remote"
 )
@@ -29,7 +30,7 @@ func (e *Executor) awaitSessionExpiry(ctx context.Context, t Task, n config.Node
 		return
 	}
 	isRegistered := func() bool {
-		limited, cancel := context.WithTimeout(ctx, lookLimit)
+		limited, cancel := context.WithTimeout(ctx, nodectl.QueryLimit)
 		defer cancel()
 		registered, err := e.zk.Registered(limited, n.ID)
 		return err == nil && registered
@@ -37,7 +38,7 @@ func (e *Executor) awaitSessionExpiry(ctx context.Context, t Task, n config.Node
 	if !isRegistered() {
 		return
 	}
-	if running, err := isRunning(ctx, n, node); err != nil || running { // the registration may belong to the current process
+	if running, err := nodectl.IsRunning(ctx, n, node); err != nil || running { // the registration may belong to the current process
 		return
 	}
 	limit := readSessionTimeout(ctx, n, node) + sessionMargin
@@ -58,7 +59,7 @@ func (e *Executor) awaitSessionExpiry(ctx context.Context, t Task, n config.Node
 
 // readSessionTimeout returns a broker's ZooKeeper session timeout, capped at five minutes.
 func readSessionTimeout(ctx context.Context, n config.Node, node remote.Node) time.Duration {
-	limited, cancel := context.WithTimeout(ctx, lookLimit)
+	limited, cancel := context.WithTimeout(ctx, nodectl.QueryLimit)
 	defer cancel()
 	file, err := node.ReadFile(limited, n.Properties)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/panics"
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
@@ -45,12 +46,12 @@ func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
 		asking.Go(func() error {
 			defer panics.Contain(ctx)
 			var found facts.StartCheck
-			err := persist(ctx, func() (err error) {
+			err := nodectl.Persist(ctx, func() (err error) {
 				found, err = e.checkStart(ctx, startcheck.RequestFor(m, t.Snapshot, n, s, files[n.ID]))
 				return err
 			})
 			if err != nil {
-				return fmt.Errorf("check %s for Kafka %s: %w", label(n), s.Version, err)
+				return fmt.Errorf("check %s for Kafka %s: %w", nodectl.Label(n), s.Version, err)
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -109,12 +110,12 @@ func (e *Executor) verifyInstall(ctx context.Context, n config.Node, node remote
 	if i < 0 {
 		return false, nil
 	}
-	err = persist(ctx, func() (err error) {
+	err = nodectl.Persist(ctx, func() (err error) {
 		verified, err = startcheck.Installed(ctx, node, n.Software[i], a.Argv, a.Version)
 		return err
 	})
 	if err != nil {
-		return false, fmt.Errorf("install Kafka %s on %s: %w", a.Version, label(n), err)
+		return false, fmt.Errorf("install Kafka %s on %s: %w", a.Version, nodectl.Label(n), err)
 	}
 	return verified, nil
 }

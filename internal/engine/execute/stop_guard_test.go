@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/engine/permit"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -34,8 +34,8 @@ func TestRestart_NeedsFilesThatKafkaLoads(t *testing.T) {
 	} {
 		n := config.Node{Node: cluster.Node{Role: cluster.Broker}, Access: config.Access{Kind: tt.access}, Properties: sound + "/properties",
 			LogDirs: []string{tt.dir}, Commands: config.Commands{Running: []string{tt.running}}}
-		err := requireRestartable(t.Context(), config.Migration{Waivers: []config.Waiver{{Code: tt.waiver}}}, remote.NewLocal(), n, nil)
-		if !strings.Contains(fmt.Sprint(err), tt.want) || err != nil && !errors.Is(err, ErrNotBegun) {
+		err := nodectl.RequireRestartable(t.Context(), config.Migration{Waivers: []config.Waiver{{Code: tt.waiver}}}, remote.NewLocal(), n, nil)
+		if !strings.Contains(fmt.Sprint(err), tt.want) || err != nil && !errors.Is(err, nodectl.ErrNotBegun) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -61,20 +61,8 @@ func TestStop_NeedsAFileThatCanBeReplaced(t *testing.T) {
 		err := new(Executor).guardStop(t.Context(), Task{Step: step, Permit: new(permit.Permit)}, node, n)
 		now, _ := os.ReadFile(path)
 		_, missing := os.Stat(remote.BackupPath(path, remote.Sum(content)))
-		if errors.Is(err, ErrNotBegun) != tt.refused || (missing == nil) != tt.backedUp || !slices.Equal(now, content) {
+		if errors.Is(err, nodectl.ErrNotBegun) != tt.refused || (missing == nil) != tt.backedUp || !slices.Equal(now, content) {
 			t.Errorf("%s: %v; backup: %v; content: %q", name, err, missing, now)
-		}
-	}
-}
-
-func TestStop_NeedsADryRunOfTheNextPod(t *testing.T) {
-	t.Setenv("PATH", t.TempDir()) // without kubectl, the dry run fails
-	n := config.Node{Node: cluster.Node{Role: cluster.Controller}, Commands: config.Commands{Running: []string{config.PodRunning}}}
-	pod := remote.NewPod(config.Pod{Namespace: "kafka", Name: "kraft-0"}, nil)
-	for waiver, refused := range map[string]bool{"": true, uninspectedFiles: true, rejectedPod: false} {
-		err := requireAdmissible(t.Context(), config.Migration{Waivers: []config.Waiver{{Code: waiver}}}, pod, n)
-		if errors.Is(err, ErrNotBegun) != refused {
-			t.Errorf("with the waiver %q: %v", waiver, err)
 		}
 	}
 }
@@ -171,41 +159,5 @@ func TestRevert_ChecksDependenciesBeforeItsFirstStop(t *testing.T) {
 	disable := plan.Action{Node: step.Actions[1].Node, Argv: strings.Fields("systemctl disable --now own.service")}
 	if _, err := e.disable(t.Context(), Task{Action: disable}); err != nil || len(e.nodes[1].(systemdHost).heard) > 0 {
 		t.Errorf("disable --now must be skipped without an error: %v", err)
-	}
-}
-
-func TestQuorumStop_WaitsWhileABrokerWouldStopToo(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		e := withUnits("RequiredBy=broker.service")
-		h := e.nodes[0].(systemdHost)
-		q := &Quorum{Cluster: e.m, Waits: func(string) {}}
-		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-		defer cancel()
-		err := q.stop(ctx, member{Node: e.m.Nodes[0], disk: systemdDisk{host: h}}, func(bool) []check { return nil })
-		if !strings.Contains(fmt.Sprint(err), "also stops broker") || len(h.heard) > 0 {
-			t.Errorf("got %v after the commands %v", err, h.heard)
-		}
-	})
-}
-
-type systemdDisk struct {
-	remote.Disk
-	host systemdHost
-}
-
-func (d systemdDisk) Run(ctx context.Context, argv []string) (remote.Result, error) {
-	return d.host.Run(ctx, argv)
-}
-
-func TestRestart_NeedsReadableDirectoriesOfAController(t *testing.T) {
-	for _, tt := range []struct {
-		running, waiver string
-		refused         bool
-	}{{"true", "", true}, {"false", "", false}, {"true", uninspectedFiles, false}} {
-		n := config.Node{Node: cluster.Node{Role: cluster.Controller}, Commands: config.Commands{Running: []string{tt.running}}}
-		err := requireFormatted(t.Context(), config.Migration{Waivers: []config.Waiver{{Code: tt.waiver}}}, slowFiles{remote.NewLocal()}, n)
-		if errors.Is(err, ErrNotBegun) != tt.refused {
-			t.Errorf("%+v: %v", tt, err)
-		}
 	}
 }

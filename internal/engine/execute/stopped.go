@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
@@ -20,26 +21,26 @@ func outwaitStop(ctx context.Context, t Task, sent time.Time) error {
 	if t.Step.Kind == plan.StopControllers { // no start follows, and the cluster is without a controller
 		return nil
 	}
-	return sleep.For(ctx, doubtLimit-time.Since(sent))
+	return sleep.For(ctx, nodectl.DoubtLimit-time.Since(sent))
 }
 
 // requireStopping is for a stop command whose end was not seen: its connection was lost, or
 // the service was killed. The command is never sent again here, because other nodes may have
 // failed since its gates passed. The error is nil if the node has stopped or is stopping.
 func (e *Executor) requireStopping(ctx context.Context, t Task, n config.Node, node remote.Node, lost bool) (Result, error) {
-	err := await(ctx, n, node, false, doubtLimit)
-	if !errors.Is(err, errUnmoved) {
+	err := nodectl.Await(ctx, n, node, false, nodectl.DoubtLimit)
+	if !errors.Is(err, nodectl.ErrNoEffect) {
 		return Result{}, err
 	}
-	_, state, _ := looked(ctx, n, node) // a failed look leaves the server log
+	_, state, _ := nodectl.State(ctx, n, node) // a failed look leaves the server log
 	last := e.lastLifecycleLine(ctx, t, n, node)
 	switch {
 	case state == "deactivating" || last == noderead.ShuttingDown || last == noderead.ShutDown:
 		return Result{}, nil
 	case last != "" && !lost:
-		return Result{}, fmt.Errorf("%w: %s has been started again since its stop", ErrNotBegun, label(n))
+		return Result{}, fmt.Errorf("%w: %s has been started again since its stop", nodectl.ErrNotBegun, nodectl.Label(n))
 	default:
-		return Result{MayArrive: true}, fmt.Errorf("%w: %s is still running, and shows no sign of having received the stop command", ErrNotBegun, label(n))
+		return Result{MayArrive: true}, fmt.Errorf("%w: %s is still running, and shows no sign of having received the stop command", nodectl.ErrNotBegun, nodectl.Label(n))
 	}
 }
 
@@ -49,7 +50,7 @@ func (e *Executor) lastLifecycleLine(ctx context.Context, t Task, n config.Node,
 	if t.Cursors[n.ID] == "" {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, 2*lookLimit)
+	ctx, cancel := context.WithTimeout(ctx, 2*nodectl.QueryLimit)
 	defer cancel()
 	cursors, err := e.since(ctx, t, n, node)
 	if err != nil {
@@ -86,7 +87,7 @@ func requireStopped(ctx context.Context, t Task, n config.Node, node remote.Node
 		return nil
 	}
 	var running bool
-	err := persist(ctx, func() (err error) { running, _, err = looked(ctx, n, node); return err })
+	err := nodectl.Persist(ctx, func() (err error) { running, _, err = nodectl.State(ctx, n, node); return err })
 	if err != nil {
 		return err
 	}
@@ -97,7 +98,7 @@ func requireStopped(ctx context.Context, t Task, n config.Node, node remote.Node
 	if now, err := node.ReadFile(ctx, t.Action.Path); t.Action.Kind == plan.Write && t.Try > 1 && err == nil && remote.Sum(now) == t.Action.After {
 		return nil
 	}
-	return fmt.Errorf("%w: %s has been started again since its stop", ErrNotBegun, label(n))
+	return fmt.Errorf("%w: %s has been started again since its stop", nodectl.ErrNotBegun, nodectl.Label(n))
 }
 
 // requireLock repeats the check that preceded the action. This process may have been suspended since
@@ -107,17 +108,7 @@ func (t Task) requireLock(ctx context.Context) error {
 		return nil
 	}
 	if err := t.ConfirmLock(ctx); err != nil {
-		return fmt.Errorf("%w: %w", ErrNotBegun, err)
+		return fmt.Errorf("%w: %w", nodectl.ErrNotBegun, err)
 	}
 	return nil
-}
-
-// runsAlready keeps a start command from restarting a node, as `docker compose up` would after
-// a change. The start of a pod only releases its hold, which may remain after a failed stop.
-func runsAlready(ctx context.Context, n config.Node, node remote.Node) bool {
-	if n.Access.IsPod() {
-		return false
-	}
-	running, _, err := looked(ctx, n, node)
-	return err == nil && running
 }

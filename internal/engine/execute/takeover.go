@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kafkaadmin"
 )
@@ -57,7 +58,7 @@ func (e *Executor) releaseTakeover(ctx context.Context, t Task) (Result, error) 
 	if err != nil {
 		return Result{}, err
 	}
-	if err := Disrupt(ctx, t.Permit, func() error { return z.endHold(ctx) }); err != nil {
+	if err := nodectl.Disrupt(ctx, t.Permit, func() error { return z.endHold(ctx) }); err != nil {
 		return Result{}, err
 	}
 	if err := e.wakeDriver(ctx, t); err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/phases/planner"
 	"migrator/internal/remote"
 	"migrator/internal/zkread"
@@ -24,7 +25,7 @@ func (e *Executor) raiseFeature(ctx context.Context, t Task) (Result, error) {
 	a := t.Action
 	var requestErr error
 	err := retryUntilAccepted(ctx, func(ctx context.Context) error {
-		return Disrupt(ctx, t.Permit, func() error {
+		return nodectl.Disrupt(ctx, t.Permit, func() error {
 			requestErr = e.kafka.RaiseFeature(ctx, a.Feature, a.Level)
 			return requestErr
 		})
@@ -51,7 +52,7 @@ func retryUntilAccepted(ctx context.Context, request func(context.Context) error
 		limited, cancel := context.WithTimeout(ctx, featureRetryTimeout)
 		err := request(limited)
 		cancel()
-		if err == nil || errors.Is(err, ErrNotBegun) || time.Now().After(deadline) || sleep.For(ctx, time.Second) != nil {
+		if err == nil || errors.Is(err, nodectl.ErrNotBegun) || time.Now().After(deadline) || sleep.For(ctx, time.Second) != nil {
 			return err
 		}
 	}
@@ -69,15 +70,15 @@ func (e *Executor) stopZooKeeper(ctx context.Context, t Task) (Result, error) {
 	var res remote.Result
 	zkHost, err := e.open(servers[i])
 	if err == nil {
-		err = persist(ctx, func() error {
+		err = nodectl.Persist(ctx, func() error {
 			if err := e.requireIndependentEnsemble(ctx, a.Server); err != nil {
 				return err
 			}
-			return Disrupt(ctx, t.Permit, func() (err error) { res, err = zkHost.Run(ctx, a.Argv); return err })
+			return nodectl.Disrupt(ctx, t.Permit, func() (err error) { res, err = zkHost.Run(ctx, a.Argv); return err })
 		})
 	}
 	if err == nil && res.Exit != 0 {
-		err = fmt.Errorf("%s exited with code %d: %s", a.Argv[0], res.Exit, said(res))
+		err = fmt.Errorf("%s exited with code %d: %s", a.Argv[0], res.Exit, nodectl.Output(res))
 	}
 	if err != nil && !e.isZooKeeperDown(ctx, a.Server) { // Kafka's stop script fails if the server is already down
 		return Result{}, fmt.Errorf("stop ZooKeeper at %s: %w", a.Server, err)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -40,7 +41,7 @@ func composedBroker(t *testing.T, source string) (n config.Node, dir string) {
 func TestStart_DoesNotReplaceAContainerThatWouldLoseItsData(t *testing.T) {
 	for source, says := range map[string]string{"/srv/old": "<nil>", "/srv/new": "would start without its data", "": "check the volumes of broker 1"} {
 		n, dir := composedBroker(t, source)
-		_, err := sendStart(t.Context(), gates.StartPermit{Replicated: true}, once, remote.NewLocal(), n, []string{"touch", dir + "/started"})
+		_, err := nodectl.SendStart(t.Context(), gates.StartPermit{Replicated: true}, nodectl.Once, remote.NewLocal(), n, []string{"touch", dir + "/started"})
 		if _, absent := os.Stat(dir + "/started"); !strings.Contains(fmt.Sprint(err), says) || (absent == nil) != (err == nil) {
 			t.Errorf("%q: %v, %v", source, err, absent)
 		}
@@ -61,7 +62,7 @@ func TestStop_IsRefusedForChangedVolumesOnlyInAPlannedRestart(t *testing.T) {
 		task := Task{Permit: granted(), Restore: tt.restore, Action: plan.Action{Kind: plan.Stop, Node: &n.ID, Argv: []string{"touch", dir + "/stopped"}}}
 		task.Step.Actions = []plan.Action{task.Action, {Kind: tt.next, Node: &n.ID}}
 		_, err := e.stop(t.Context(), task)
-		if _, absent := os.Stat(dir + "/stopped"); errors.Is(err, ErrNotBegun) != tt.refused || (absent != nil) != tt.refused {
+		if _, absent := os.Stat(dir + "/stopped"); errors.Is(err, nodectl.ErrNotBegun) != tt.refused || (absent != nil) != tt.refused {
 			t.Errorf("%s: %v, %v", name, err, absent)
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -14,6 +13,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/engine/permit"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
@@ -153,7 +153,7 @@ func TestAStopThatCannotBeGivenIsLeftToItsGates(t *testing.T) {
 				begun, do := time.Now(), task(plan.Stop, "stop", "isr-full")
 				do.Restore = tt.must
 				res, err := tt.h.on().stop(t.Context(), do)
-				if errors.Is(err, ErrNotBegun) != (tt.want == nil) || err != nil != (tt.want == nil) || res.Unclean {
+				if errors.Is(err, nodectl.ErrNotBegun) != (tt.want == nil) || err != nil != (tt.want == nil) || res.Unclean {
 					t.Errorf("%+v, %v", res, err)
 				}
 				if !slices.Equal(tt.h.heard, tt.want) {
@@ -188,8 +188,8 @@ func TestAStartThatWasLostBeforeItBeganIsGivenAgain(t *testing.T) {
 		if _, err := h.on().Do(t.Context(), task(plan.Start, "start", "isr-full")); err != nil {
 			t.Error(err)
 		}
-		if took := time.Since(begun); took < 2*doubtLimit || took > 3*doubtLimit || !slices.Equal(h.heard, []string{"start"}) {
-			t.Errorf("heard as %v after %s; want it once, %s after each loss", h.heard, took, doubtLimit)
+		if took := time.Since(begun); took < 2*nodectl.DoubtLimit || took > 3*nodectl.DoubtLimit || !slices.Equal(h.heard, []string{"start"}) {
+			t.Errorf("heard as %v after %s; want it once, %s after each loss", h.heard, took, nodectl.DoubtLimit)
 		}
 	})
 }
@@ -223,27 +223,4 @@ func TestALinkThatBreaksAsControllersAreBroughtBack(t *testing.T) {
 			t.Error(err)
 		}
 	})
-}
-
-// A host whose sudo refused had a hundred refusals in its log, and a start
-// command with a typing error kept its node down for twenty seconds more.
-func TestWhatIsNotTriedAgain(t *testing.T) {
-	_, mistyped := remote.NewLocal().Run(t.Context(), []string{"/no/such/kafka-start"})
-	for _, tt := range []struct {
-		name        string
-		err         error
-		least, most int
-	}{
-		{"sudo refuses", &remote.NotStartedError{Err: &remote.BecomeError{Err: errors.New("sudo on c1 refuses")}}, 1, 1},
-		{"no such program", mistyped, 1, 1},
-		{"no such file", fs.ErrNotExist, 1, 1},
-		{"a broken way is, less and less often", notStarted, 5, 15},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			n := 0
-			if err := persist(t.Context(), func() error { n++; return tt.err }); !errors.Is(err, tt.err) || n < tt.least || n > tt.most {
-				t.Errorf("%s: tried %d times: %v", tt.name, n, err)
-			}
-		})
-	}
 }

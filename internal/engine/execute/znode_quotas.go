@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/engine/nodectl"
 )
 
 // clearQuotas writes the removals that Kafka has skipped, and describes the outcome. No notification
@@ -14,7 +15,7 @@ import (
 // failure does not fail the action.
 func clearQuotas(ctx context.Context, z *ZNodes, t Task) string {
 	names := sanitize.Cause(humanize.List(t.StaleQuotas, 10))
-	err := Disrupt(ctx, t.Permit, func() error {
+	err := nodectl.Disrupt(ctx, t.Permit, func() error {
 		for _, path := range t.StaleQuotas {
 			if _, err := call(ctx, func() (*zk.Stat, error) { return z.conn.Set(z.full(path), []byte(`{"version":1,"config":{}}`), -1) }); err != nil {
 				return err

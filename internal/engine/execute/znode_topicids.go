@@ -14,6 +14,7 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote/noderead"
@@ -74,12 +75,12 @@ func (e *Executor) replicaTopicIDs(ctx context.Context, t Task, md facts.Metadat
 			defer panics.Contain(ctx)
 			dirs, ok := t.Snapshot.Meta[n.ID].Get()
 			if !ok {
-				return fmt.Errorf("the log directories of %s are unknown: %s", label(n), t.Snapshot.Meta[n.ID].Cause())
+				return fmt.Errorf("the log directories of %s are unknown: %s", nodectl.Label(n), t.Snapshot.Meta[n.ID].Cause())
 			}
 			for _, d := range dirs {
 				ids, err := noderead.TopicIDs(ctx, e.nodes[n.ID], d.Dir)
 				if err != nil {
-					return fmt.Errorf("read the topic IDs in %s on %s: %w; allow migrator to read that directory, or compare the replicas' partition.metadata files and write topic_id manually", d.Dir, label(n), err)
+					return fmt.Errorf("read the topic IDs in %s on %s: %w; allow migrator to read that directory, or compare the replicas' partition.metadata files and write topic_id manually", d.Dir, nodectl.Label(n), err)
 				}
 				mu.Lock()
 				for _, p := range hosted[n.ID] {

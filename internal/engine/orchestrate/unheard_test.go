@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"migrator/internal/engine/execute"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -42,7 +43,7 @@ func (u *unheard) Do(ctx context.Context, t execute.Task) (execute.Result, error
 		u.back = time.Now().Add(away)
 		u.c.Crash(other, true)
 		time.AfterFunc(away, func() { u.c.Repair(other) })
-		return execute.Result{}, fmt.Errorf("%w: %w", execute.ErrNotBegun, errors.New("ssh b1: connection refused"))
+		return execute.Result{}, fmt.Errorf("%w: %w", nodectl.ErrNotBegun, errors.New("ssh b1: connection refused"))
 	}
 	if stops && time.Now().Before(u.back) {
 		u.early = true

@@ -3,7 +3,7 @@ package client
 import (
 	"context"
 
-	"migrator/internal/engine/diagnosis"
+	"migrator/internal/recovery/diagnosis"
 )
 
 // Quorum has the service check a cluster's controller quorum now.

@@ -9,7 +9,6 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
-	"migrator/internal/engine/diagnosis"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
@@ -18,6 +17,7 @@ import (
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/quorum"
+	"migrator/internal/recovery/diagnosis"
 	"migrator/internal/remote/noderead"
 	"migrator/internal/server/service"
 )

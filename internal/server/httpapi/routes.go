@@ -7,9 +7,9 @@ import (
 	"github.com/labstack/echo/v4/middleware"
 
 	"migrator/internal/datadir/mirror"
-	"migrator/internal/engine/diagnosis"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/gates"
+	"migrator/internal/recovery/diagnosis"
 	"migrator/web"
 )
 

@@ -10,11 +10,11 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/config"
-	"migrator/internal/engine/diagnosis"
 	"migrator/internal/engine/orchestrate"
-	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum"
-	"migrator/internal/quorum/quorumread"
+	"migrator/internal/recovery/diagnosis"
+	"migrator/internal/recovery/quorumread"
+	"migrator/internal/recovery/recoveryrun"
 )
 
 const (

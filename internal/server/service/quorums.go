@@ -12,8 +12,8 @@ import (
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
-	"migrator/internal/engine/diagnosis"
 	"migrator/internal/quorum"
+	"migrator/internal/recovery/diagnosis"
 )
 
 const quorumCheckInterval = 5 * time.Second
