@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"migrator/internal/base/limit"
-	"migrator/internal/base/textfile"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/jaas"
 )
@@ -39,7 +38,7 @@ func openClientFile(path, prefix string) (*clientFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	doc, err := configgen.Parse(textfile.Normalize(data))
+	doc, err := ParseClientProperties(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -297,7 +296,7 @@ func (c *checker) clientFile(at, prefix string, raw *rawKafkaLogin) *configgen.D
 // loadClientLogin converts a client.properties file, including its ZooKeeper keys, into input for
 // LoadLogin. ok is false for any other kind of file.
 func loadClientLogin(path string, data []byte) (raw rawLogin, ok bool) {
-	doc, err := configgen.Parse(textfile.Normalize(data))
+	doc, err := ParseClientProperties(data)
 	if err != nil {
 		return raw, false
 	}

@@ -95,7 +95,11 @@ func jaasSection(path, section string) ([]jaas.Module, error) {
 	if err != nil {
 		return nil, err
 	}
-	sections, err := jaas.ParseFile(string(textfile.Normalize(data)))
+	text, err := textfile.DecodeUTF8(data)
+	if err != nil {
+		return nil, err
+	}
+	sections, err := jaas.ParseFile(string(text))
 	if err != nil {
 		return nil, err
 	}

@@ -67,12 +67,13 @@ func (c *Krb5Conf) read(file string, depth int) error {
 		return err
 	}
 	c.files, c.size = c.files+1, c.size+len(data)
-	if err := cmp.Or(limit.Includes.Check(c.files), limit.ConfigFile.Check(c.size)); err != nil {
+	text, err := textfile.Decode(data)
+	if err := cmp.Or(limit.Includes.Check(c.files), limit.ConfigFile.Check(c.size), err); err != nil {
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	var section, previous string
 	var blocks []string
-	for i, line := range strings.Split(string(textfile.Normalize(data)), "\n") {
+	for i, line := range strings.Split(string(text), "\n") {
 		block := strings.Join(blocks, " ")
 		if err := cmp.Or(limit.Depth.Check(len(blocks)), limit.KeyPath.Check(len(block))); err != nil {
 			return fmt.Errorf("%s:%d: %w", file, i, err)

@@ -43,19 +43,30 @@ func provide(class, path, key string) (string, error) {
 		}
 		return "", fmt.Errorf("the variable %s is not set for this process", key)
 	case "DirectoryConfigProvider":
-		data, err := readBounded(filepath.Join(path, key))
-		return string(data), err
+		text, err := readProvided(filepath.Join(path, key), textfile.DecodeUTF8)
+		return string(text), err
 	case "FileConfigProvider":
-		data, err := readBounded(path)
+		doc, err := readProvided(path, parseUnicodeProperties)
 		if err != nil {
 			return "", err
 		}
-		values, err := configgen.Values(textfile.Normalize(data))
-		if value, set := values[key]; set || err != nil {
-			return value, err
+		if value, set := doc.Value(key); set {
+			return value, nil
 		}
 		return "", fmt.Errorf("%s has no key %s", path, key)
 	default:
 		return "", fmt.Errorf("migrator cannot run the Java class %q: set this value in migrations.yaml instead", class)
 	}
+}
+
+// readProvided reads a file of a config provider. Kafka requires UTF-8 in these, unlike in client.properties.
+func readProvided[T any](path string, decode func([]byte) (T, error)) (content T, err error) {
+	data, err := readBounded(path)
+	if err != nil {
+		return content, err
+	}
+	if content, err = decode(data); err != nil {
+		err = fmt.Errorf("%s: %w", path, err)
+	}
+	return content, err
 }

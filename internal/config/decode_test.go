@@ -112,7 +112,7 @@ func TestParse_AcceptsEquivalentNotations(t *testing.T) {
 		"brokers keyed by ID":             {brokerList, "    brokers:\n      0: {host: 127.0.0.1, commands: {stop: [lab, stop, --slowly, \"{id}\"]}}\n"},
 		"settings in properties syntax": {`        - {key: log.dirs, value: "/lab/data-{id}"}
         - {key: listener.name.CONTROLLER.sasl.jaas, value: "${file:/secret:{id}}"}`, "", "      settings:\n", "      settings: |\n        log.dirs = /lab/data-{id}\n        # more\n        listener.name.CONTROLLER.sasl.jaas=${file:/secret:{id}}\n"},
-		"Windows-1252 in a comment": {"migrations:\n", "# f\xfcr die Nacht\nmigrations:\n"},
+		"UTF-8 in a comment": {"migrations:\n", "# für die Nacht\nmigrations:\n"},
 		"settings as a mapping": {`        - {key: log.dirs, value: "/lab/data-{id}"}
         - {key: listener.name.CONTROLLER.sasl.jaas, value: "${file:/secret:{id}}"}`, `        log.dirs: "/lab/data-{id}"
         listener.name.CONTROLLER.sasl.jaas: "${file:/secret:{id}}"`},

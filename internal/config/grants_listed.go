@@ -41,7 +41,8 @@ func (f File) listedServices() (services []Service) {
 	for _, file := range files {
 		data, _ := readBounded(file) // an unreadable file counts as empty
 		p := readConfigFile(file, data)
-		mayHideSection := p.c.doc == nil || len(p.c.problems) > 0 && usersKey.Match(textfile.Normalize(data))
+		text, _ := textfile.Decode(data) // p has the error
+		mayHideSection := p.c.doc == nil || len(p.c.problems) > 0 && usersKey.Match(text)
 		certain = certain && !mayHideSection
 		for _, section := range splitBefore(topLevelKey, data) {
 			if p.c.doc == nil && serviceKey.MatchString(section) {
@@ -103,7 +104,8 @@ func usersIn(data []byte) (users []User, isYAML bool) {
 
 // splitBefore returns the parts of a file that begin with a match.
 func splitBefore(start *regexp.Regexp, data []byte) []string {
-	text := string(textfile.Normalize(data))
+	decoded, _ := textfile.Decode(data) // a part with an error fails when it is parsed
+	text := string(decoded)
 	matches := start.FindAllStringIndex(text, int(limit.Entries.Max))
 	parts := make([]string, len(matches))
 	for i, match := range slices.Backward(matches) {

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"os"
 	"reflect"
-	"unicode/utf8"
+	"strings"
 
 	"github.com/goccy/go-yaml/ast"
 
@@ -88,14 +88,12 @@ func (c *checker) verdict(path string) error {
 // decode fills raw from a text. The checker has no document where there is none, and
 // says why: empty is the word for a file with nothing in it.
 func decode(data []byte, raw any, empty string) *checker {
-	if data = textfile.Normalize(data); !utf8.Valid(data) { // "ANSI" in Notepad: its letters are those of Latin-1
-		letters := make([]rune, len(data))
-		for i, b := range data {
-			letters[i] = rune(b)
-		}
-		data = []byte(string(letters))
-	}
+	data, err := textfile.DecodeUTF8(data)
 	c := &checker{open: placeholderLines(data), sizes: map[string]int{}, owners: map[string]string{}}
+	if bad, ok := errors.AsType[*textfile.EncodingError](err); ok {
+		c.addAt(place{bad.Line, bad.Column}, "", "%s", bad.Problem)
+		return c
+	}
 	if at := bytes.IndexFunc(data, unreadable); at >= 0 {
 		line := 1 + bytes.Count(data[:at], []byte("\n"))
 		c.addAt(place{line, at - bytes.LastIndexByte(data[:at], '\n')}, "", "contains a control character")
@@ -125,5 +123,5 @@ func decode(data []byte, raw any, empty string) *checker {
 }
 
 func unreadable(r rune) bool {
-	return r == utf8.RuneError || r < ' ' && r != '\n' && r != '\r' && r != '\t'
+	return r < ' ' && !strings.ContainsRune("\n\r\t", r)
 }

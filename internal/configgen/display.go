@@ -9,7 +9,7 @@ import (
 )
 
 // display is the file as it may be shown: physical lines stay, secrets are
-// redacted, line ends become \n and Latin-1 becomes UTF-8. Against an older
+// redacted, line ends become \n and unprintable bytes become escapes. Against an older
 // document a secret with another value says that it changed.
 func display(d, older *Document, known *Secrets) string {
 	hidden := hide(d, older)
@@ -162,16 +162,9 @@ func splitLines(text string) []string {
 	return slices.Clip(lines)
 }
 
-// printable reads Latin-1, or UTF-8 where the bytes are that, and shows what a
-// terminal might obey as \x escapes.
+// printable shows control characters, and bytes that are not UTF-8, as \x escapes. Kafka accepts any
+// bytes, so the encoding of a comment is unknown.
 func printable(text string) string {
 	text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")
-	if strings.ToValidUTF8(text, "") != text {
-		var b strings.Builder
-		for i := range len(text) {
-			b.WriteRune(rune(text[i]))
-		}
-		text = b.String()
-	}
 	return sanitize.Lines(text)
 }

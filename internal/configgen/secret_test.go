@@ -58,7 +58,7 @@ func TestADiffShowsThatASecretChangedAndNeverWhich(t *testing.T) {
 
 func TestADiffCarriesNoControlCharacters(t *testing.T) {
 	got := Diff("f", []byte("a=1\r"), []byte("a=\x1b[31m\xe9\r\nb=\x00\r\n"))
-	if strings.ContainsAny(got, "\x1b\x00\r") || !strings.Contains(got, `a=\x1b[31mé`) {
+	if strings.ContainsAny(got, "\x1b\x00\r") || !strings.Contains(got, `a=\x1b[31m\xe9`) {
 		t.Errorf("diff is %q", got)
 	}
 }

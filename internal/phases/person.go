@@ -260,7 +260,11 @@ func (w watcher) differs(file facts.File, known bool) string {
 		return "the copy of its properties file is unchanged"
 	}
 	planned := w.planned[w.a.After]
-	if keys := differentKeys(planned, textfile.Normalize(file.Content)); len(keys) > 0 {
+	text, err := textfile.Decode(file.Content)
+	if err != nil {
+		return "the copy of its properties file differs from the planned file: " + err.Error()
+	}
+	if keys := differentKeys(planned, text); len(keys) > 0 {
 		return "the copy of its properties file differs from the planned file: " + strings.Join(keys, "; ")
 	}
 	return "the copy of its properties file has the planned configs, but " + otherBytes(planned, file.Content) + ": copy the file that `migrator node file` downloads instead of pasting its text"

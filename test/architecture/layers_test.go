@@ -104,7 +104,7 @@ func owners() []owner {
 		{"golang.org/x/crypto/ssh", []string{"internal/remote"}, "only remote reaches nodes"},
 		{"github.com/coreos/go-oidc", []string{"internal/server/auth"}, wire},
 		{"golang.org/x/time", []string{"internal/server/httpapi"}, "a limit on requests belongs where they arrive"},
-		{"golang.org/x/text", []string{"internal/config"}, "user names are normalized in one place"},
+		{"golang.org/x/text", []string{"internal/config", "internal/base/textfile"}, "text is decoded, and user names are normalized, in one place"},
 		{"golang.org/x/oauth2", []string{"internal/server/auth", "internal/remote/connect"}, wire},
 		{"github.com/jcmturner/gokrb5", []string{"internal/remote/connect"}, wire},
 		{"golang.org/x/crypto/bcrypt", []string{"internal/server/auth"}, "only one place judges tokens"},

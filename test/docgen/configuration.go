@@ -8,7 +8,8 @@ func Configuration() string {
 		"`migrator init` generates a first `migrations.yaml`, and `migrator validate --config migrations.yaml` reports its errors. "+
 		"The [annotated example](../../migrations.yaml) is a complete file.\n\n"+
 		"The *default* column shows the value that applies without the key. Unknown keys are rejected, except those that start with `x-`, which you can use for YAML anchors that aliases (`*name`) refer to. "+
-		"`--config` also accepts a directory with one file for each cluster.")
+		"`--config` also accepts a directory with one file for each cluster.\n\n"+
+		"YAML files and files with a secret must be UTF-8, or UTF-16 with a byte order mark. Any other encoding is an error.")
 	p.table([]string{"form", "syntax"}, [][]string{
 		{"text, number", "A plain value. Quote it if it contains `{`, `#` or `: `."},
 		{"time", "A number with a unit: `100ms`, `15s`, `10m`, `72h`, `3d`."},

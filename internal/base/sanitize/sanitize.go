@@ -92,15 +92,18 @@ func runeBoundary(text string, limit int) int {
 }
 
 // Lines sanitizes multiline text, such as terminal output, without truncating it. It keeps newlines
-// and tabs, and replaces other nonprintable characters with \x escapes.
+// and tabs, and replaces other nonprintable characters and invalid UTF-8 bytes with \x escapes.
 func Lines(text string) string {
 	var b strings.Builder
-	for _, r := range text {
-		if r == '\n' || r == '\t' || unicode.IsPrint(r) {
+	for i, r := range text {
+		switch {
+		case !strings.HasPrefix(text[i:], string(r)): // r replaces an invalid byte
+			fmt.Fprintf(&b, `\x%02x`, text[i])
+		case r == '\n' || r == '\t' || unicode.IsPrint(r):
 			b.WriteRune(r)
-			continue
+		default:
+			fmt.Fprintf(&b, `\x%02x`, r)
 		}
-		fmt.Fprintf(&b, `\x%02x`, r)
 	}
 	return b.String()
 }

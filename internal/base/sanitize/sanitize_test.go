@@ -42,6 +42,12 @@ func TestLines_EscapesControlCharacters(t *testing.T) {
 	}
 }
 
+func TestLines_EscapesInvalidUTF8(t *testing.T) {
+	if got, want := Lines("für f\xfcr \ufffd"), "für f\\xfcr \ufffd"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
 func FuzzSanitize(f *testing.F) {
 	f.Add("\x1b]0;title\a\xff東", 5)
 	f.Fuzz(func(t *testing.T, text string, limit int) {

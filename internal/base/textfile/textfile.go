@@ -1,75 +1,74 @@
-// Package textfile normalizes the encoding, byte order mark and line endings of a
-// file that a user saved.
+// Package textfile decodes a text file that a user saved. Only a byte order mark selects the
+// encoding, because a wrong guess would silently change a password or a path.
 package textfile
 
 import (
 	"bytes"
-	"encoding/binary"
-	"unicode/utf16"
+	"fmt"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
-var (
-	bomUTF8    = []byte{0xef, 0xbb, 0xbf}
-	bomUTF16LE = []byte{0xff, 0xfe}
-	bomUTF16BE = []byte{0xfe, 0xff}
-	crlf       = []byte("\r\n")
+const (
+	hasNUL  = "contains a NUL byte, as UTF-16 without a byte order mark, UTF-32 and binary data do: save the text as UTF-8"
+	notUTF8 = "contains a character that is damaged, or in an encoding such as Windows-1252 or Latin-1: save the text as UTF-8"
 )
 
-// Normalize converts data to UTF-8 with LF line endings and no byte order mark. Notepad and
-// PowerShell's `>` write UTF-16, some editors add a byte order mark, and Windows uses CRLF.
-func Normalize(data []byte) []byte {
-	if order := utf16Order(data); order != nil {
-		data = decodeUTF16(data, order)
-	}
-	data = bytes.TrimPrefix(data, bomUTF8)
-	return bytes.ReplaceAll(data, crlf, []byte("\n"))
+// EncodingError locates text in an unsupported encoding. It quotes nothing, because the text may be a secret.
+type EncodingError struct {
+	Line, Column int
+	Problem      string
 }
 
-// utf16Order returns the byte order of UTF-16 data, or nil for any other encoding. Without a byte
-// order mark, it detects UTF-16 by zero bytes: each ASCII character has one, always in the same
-// half of its code unit.
-func utf16Order(data []byte) binary.ByteOrder {
-	switch {
-	case bytes.HasPrefix(data, bomUTF16LE):
-		return binary.LittleEndian
-	case bytes.HasPrefix(data, bomUTF16BE):
-		return binary.BigEndian
-	case len(data) == 0 || len(data)%2 != 0:
+func (e *EncodingError) Error() string { return fmt.Sprintf("line %d %s", e.Line, e.Problem) }
+
+// Decode removes a byte order mark, converts UTF-16 that has one to UTF-8, and converts CRLF to LF.
+// Notepad and PowerShell write such files. Other bytes are kept, for formats that do not require
+// UTF-8, such as krb5.conf. With an *EncodingError, the other lines of text are still usable.
+func Decode(data []byte) (text []byte, err error) {
+	text, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), data)
+	if err != nil {
+		return nil, err
+	}
+	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+	return text, reject(text, 0, hasNUL)
+}
+
+// DecodeUTF8 is like Decode, and also rejects text that is not valid UTF-8.
+func DecodeUTF8(data []byte) ([]byte, error) {
+	text, err := Decode(data)
+	if err != nil {
+		return text, err
+	}
+	// RuneError matches invalid UTF-8, and the replacement for invalid UTF-16.
+	return text, reject(text, utf8.RuneError, notUTF8)
+}
+
+func reject(text []byte, r rune, problem string) error {
+	at := bytes.IndexRune(text, r)
+	if at < 0 {
 		return nil
 	}
-	var zeros [2]int
-	for i, b := range data {
-		if b == 0 {
-			zeros[i%2]++
-		}
-	}
-	switch units := len(data) / 2; {
-	case zeros[0] == 0 && 2*zeros[1] > units:
-		return binary.LittleEndian
-	case zeros[1] == 0 && 2*zeros[0] > units:
-		return binary.BigEndian
-	default:
-		return nil
-	}
+	before := text[:at]
+	return &EncodingError{Line: 1 + bytes.Count(before, []byte("\n")), Column: at - bytes.LastIndexByte(before, '\n'), Problem: problem}
 }
 
-func decodeUTF16(data []byte, order binary.ByteOrder) []byte {
-	units := make([]uint16, len(data)/2)
-	for i := range units {
-		units[i] = order.Uint16(data[2*i:])
-	}
-	return []byte(string(utf16.Decode(units))) // a byte order mark is converted too
+// IsUTF16 reports whether data starts with a byte order mark of UTF-16.
+func IsUTF16(data []byte) bool {
+	return bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff"))
 }
 
-// DescribeEncoding describes an encoding that other programs may misread: "as UTF-16", "with a byte
-// order mark" or "with Windows line ends". It returns "" if none applies.
+// DescribeEncoding completes "it was saved ..." for a file that other programs may misread.
+// It returns "" for a plain file.
 func DescribeEncoding(data []byte) string {
 	switch {
-	case utf16Order(data) != nil:
-		return "as UTF-16"
-	case bytes.HasPrefix(data, bomUTF8):
+	case bytes.Contains(data, []byte{0}):
+		return "as UTF-16 or UTF-32"
+	case bytes.HasPrefix(data, []byte("\ufeff")):
 		return "with a byte order mark"
-	case bytes.Contains(data, crlf):
+	case bytes.Contains(data, []byte("\r\n")):
 		return "with Windows line ends"
 	default:
 		return ""

@@ -17,14 +17,15 @@ import (
 // last word indicates a secret, followed by a value.
 var assignment = regexp.MustCompile(`^\s*(export\s+)?([A-Z][A-Z0-9]*(_[A-Z0-9]+)+\s*=|(?i:([a-z0-9]+[_.-])*(pass|password|passwd|passphrase|pwd|pw|secret|token|key)(\s*=|:\s)))\s*\S`)
 
-// typed extracts a secret from text that a user typed or pasted. It normalizes the encoding and
+// typed extracts a secret from text that a user typed or pasted. It decodes the text and
 // strips trailing newlines. Other surrounding text may be intentional, so it is kept, and Warnings
 // reports it.
 func typed(text string) (string, error) {
-	plain := withoutEnd(string(textfile.Normalize([]byte(text))))
+	decoded, err := textfile.DecodeUTF8([]byte(text))
+	plain := withoutEnd(string(decoded))
 	switch {
-	case !utf8.ValidString(plain):
-		return filled(withoutEnd(text)) // a binary key
+	case err != nil:
+		return "", err
 	case strings.HasPrefix(plain, "$ANSIBLE_VAULT;"):
 		return "", errors.New("it is encrypted with Ansible Vault: have Ansible write the decrypted secret instead")
 	}
@@ -58,8 +59,6 @@ func describeExtraText(text string) string {
 	first, _ := utf8.DecodeRuneInString(text)
 	last, _ := utf8.DecodeLastRuneInString(text)
 	switch {
-	case !utf8.ValidString(text):
-		return ""
 	case strings.Contains(text, "\n"):
 		return "it has multiple lines"
 	case strings.HasSuffix(strings.TrimSpace(text), ";"):

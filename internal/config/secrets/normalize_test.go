@@ -28,11 +28,9 @@ func TestRead_StripsEditorArtifacts(t *testing.T) {
 	for _, u := range utf16.Encode([]rune("hush=Ä\r\n")) {
 		wide = binary.LittleEndian.AppendUint16(wide, u)
 	}
-	random := "\x00\x9f\r\n\xfe\xff"
 	for text, want := range map[string]string{
 		"\ufeffhush\r\n":   "hush",
 		string(wide):       "hush=Ä",
-		random:             random,
 		"two words":        "two words",
 		"aGVsbG8gd29ybA==": "aGVsbG8gd29ybA==",
 		"Xy=9_key:z":       "Xy=9_key:z",
@@ -84,6 +82,19 @@ func TestRead_RejectsEmptyAndVaultFiles(t *testing.T) {
 	for text, want := range map[string]string{"$ANSIBLE_VAULT;1.1;AES256\n6162": "Ansible Vault", "\ufeff \r\n": "it is empty"} {
 		if _, err := secrets.Read(t.Context(), writeSecretFile(t, text)); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "6162") {
 			t.Errorf("%q: got %v", text, err)
+		}
+	}
+}
+
+func TestRead_RejectsOtherEncodings(t *testing.T) {
+	for text, want := range map[string]string{
+		"hush\xe4\n":           "line 1 contains a character that is damaged, or in an encoding such as Windows-1252",
+		"h\x00u\x00s\x00h\x00": "line 1 contains a NUL byte, as UTF-16 without a byte order mark",
+	} {
+		source := writeSecretFile(t, text)
+		_, err := secrets.Read(t.Context(), source)
+		if err == nil || !strings.Contains(err.Error(), source.File+": "+want) || strings.Contains(err.Error(), "hush") {
+			t.Errorf("%q: got %v, want the file and %q", text, err, want)
 		}
 	}
 }

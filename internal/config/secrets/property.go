@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"migrator/internal/base/textfile"
 	"migrator/internal/config"
-	"migrator/internal/configgen"
 	"migrator/internal/kafka/jaas"
 )
 
@@ -17,7 +15,7 @@ func property(from *config.SecretSource) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	doc, err := configgen.Parse(textfile.Normalize([]byte(text)))
+	doc, err := config.ParseClientProperties([]byte(text))
 	if err != nil {
 		return "", err
 	}

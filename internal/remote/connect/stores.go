@@ -349,7 +349,10 @@ func readPEM(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	text := textfile.Normalize(data)
+	text, err := textfile.Decode(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s is not a PEM file: %w, or specify a JKS or PKCS12 file as truststore or keystore instead", path, err)
+	}
 	if block, _ := pem.Decode(text); block == nil {
 		return nil, fmt.Errorf("%s is not a PEM file (it does not start with -----BEGIN): specify a JKS or PKCS12 file as truststore or keystore instead", path)
 	}

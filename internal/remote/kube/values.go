@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -43,8 +44,8 @@ func mergedVariables(ownFiles []string, exported string) ([]byte, error) {
 
 // variablesIn returns the list of a values file, or earlier if the file has none.
 func variablesIn(file []byte, earlier []any) ([]any, error) {
-	file = textfile.Normalize(file)
-	if err := config.CheckYAMLLimits(file); err != nil {
+	file, err := textfile.DecodeUTF8(file)
+	if err := cmp.Or(err, config.CheckYAMLLimits(file)); err != nil {
 		return nil, err
 	}
 	var parsed any

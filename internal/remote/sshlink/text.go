@@ -13,10 +13,16 @@ import (
 	"migrator/internal/base/textfile"
 )
 
-// readText reads a text file, such as one in ~/.ssh, and normalizes its encoding and line endings.
+// readText reads a text file, such as one in ~/.ssh, and decodes it.
 func readText(path string) ([]byte, error) {
 	data, err := limit.SSHFile.ReadFile(path)
-	return textfile.Normalize(data), err
+	if err != nil {
+		return nil, err
+	}
+	if data, err = textfile.Decode(data); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return data, nil
 }
 
 // encodingHint returns a hint if a known_hosts file has an encoding that makes ssh misread its

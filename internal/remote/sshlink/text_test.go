@@ -25,6 +25,7 @@ func TestReadKey_ExplainsWrongFileType(t *testing.T) {
 	}
 	for name, tt := range map[string]struct{ text, want string }{
 		"saved on Windows":   {"\ufeff" + strings.ReplaceAll(string(key), "\n", "\r\n"), ""},
+		"UTF-16, no mark":    {"-\x00-\x00", "line 1 contains a NUL byte"},
 		"empty":              {" \r\n", "it is empty"},
 		"PuTTY key":          {"PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n", "a PuTTY key: export it as an OpenSSH key"},
 		"public key":         {string(public), "a public key"},

@@ -113,8 +113,12 @@ func readIdentities(path string) ([]age.Identity, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the identity: %w", err)
 	}
+	decoded, err := textfile.Decode(data)
+	if err != nil && !bytes.HasPrefix(data, []byte(ageHead)) { // noIdentity explains an encrypted file
+		return nil, &RecipientError{fmt.Errorf("identity %s: %w", path, err)}
+	}
 	var lines []string
-	for line := range strings.Lines(string(textfile.Normalize(data))) {
+	for line := range strings.Lines(string(decoded)) {
 		lines = append(lines, strings.TrimSpace(line))
 	}
 	text := strings.Join(lines, "\n")
