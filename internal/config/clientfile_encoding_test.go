@@ -82,3 +82,13 @@ func TestReaders_NameAnUnsupportedEncoding(t *testing.T) {
 		}
 	}
 }
+
+func TestListedUsers_SurviveALatin1ByteInAnotherEntry(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "users.yaml")
+	if err := os.WriteFile(file, []byte("- name: j\xfcrgen\n- name: anna\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if users := listedUsers(file); len(users) != 1 || users[0].Name != "anna" {
+		t.Errorf("users %v, want only anna", users)
+	}
+}

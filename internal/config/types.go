@@ -140,12 +140,7 @@ func (m Migration) NeedsApproval(p cluster.Phase) bool {
 	if p == cluster.Finalize {
 		return true
 	}
-	for _, a := range m.Approve {
-		if a == p {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(m.Approve, p)
 }
 
 // ZooKeeper is the ensemble; Connect may end in a chroot.

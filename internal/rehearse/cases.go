@@ -1,6 +1,7 @@
 package rehearse
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -65,7 +66,7 @@ func (r *Report) planCases(i int, last bool) []junit.Case {
 		case r.Result == Held && (last || p.Ended == nil): // a restoration is a later plan
 			c.Failure = &junit.Text{Message: r.Why, Text: strings.Join([]string{r.Why, r.ToDo, failedTries(*st)}, "\n")}
 		default:
-			c.Error = &junit.Text{Message: orText(p.Void, orText(r.Why, "not done"))}
+			c.Error = &junit.Text{Message: cmp.Or(p.Void, r.Why, "not done")}
 		}
 		cases = append(cases, c)
 		if st != nil {
@@ -96,7 +97,8 @@ func stepOf(pack evidence.Pack, p evidence.Plan, id string) *evidence.Step {
 func gateCases(class, when string, verdicts []evidence.Verdict) []junit.Case {
 	var out []junit.Case
 	for _, v := range verdicts {
-		c := junit.Case{Class: class, Name: "gate " + v.Gate + " " + when, Out: fmt.Sprintf("%s (source: %s, at %s)", v.Evidence, orText(v.Source, "none"), v.ObservedAt.UTC().Format(time.RFC3339))}
+		c := junit.Case{Class: class, Name: "gate " + v.Gate + " " + when,
+			Out: fmt.Sprintf("%s (source: %s, at %s)", v.Evidence, cmp.Or(v.Source, "none"), v.ObservedAt.UTC().Format(time.RFC3339))}
 		if v.Verdict != "pass" { // a person accepted it
 			c.Skipped = &junit.Text{Message: v.Verdict + ": " + v.Evidence}
 		}
@@ -113,7 +115,7 @@ func (r *Report) holding() []junit.Case {
 	var out []junit.Case
 	for _, g := range standsStill(r.Status) {
 		c := junit.Case{Class: "rehearsal.held", Name: "gate " + g.Name + ": blocks " + strings.Join(g.Blocks, ", ")}
-		text := &junit.Text{Message: g.Evidence, Text: fmt.Sprintf("%s (source: %s)\n%s\n", g.Evidence, orText(g.Source, "nobody"), g.ToDo)}
+		text := &junit.Text{Message: g.Evidence, Text: fmt.Sprintf("%s (source: %s)\n%s\n", g.Evidence, cmp.Or(g.Source, "nobody"), g.ToDo)}
 		if g.Verdict == "fail" {
 			c.Failure = text
 		} else {

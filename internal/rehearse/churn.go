@@ -1,6 +1,7 @@
 package rehearse
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -37,7 +38,7 @@ func endChurn(ctx context.Context, c *churn.Churn, stderr io.Writer) {
 // probesKept needs both features to have worked, and still to work at the end.
 func probesKept(s canary.Stats) Promise {
 	p := Promise{Text: "transactions and committed offsets kept their guarantees", Kept: s.Transactions > 0 && s.OffsetCommits > 0 && s.Violations == 0,
-		Seen: orText(s.Describe(), "nothing was checked")}
+		Seen: cmp.Or(s.Describe(), "nothing was checked")}
 	for _, state := range s.ProbeStates {
 		for _, problem := range []string{state.Violation, state.Skipped, state.Error} {
 			if problem != "" {

@@ -1,6 +1,7 @@
 package rehearse
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -59,7 +60,7 @@ type interruptedError struct {
 }
 
 func (e *interruptedError) Error() string {
-	text := "interrupted: " + orText(e.text, "the current step was completed safely, and all processes were stopped")
+	text := "interrupted: " + cmp.Or(e.text, "the current step was completed safely, and all processes were stopped")
 	if e.cause != nil && !errors.Is(e.cause, context.Canceled) {
 		text += ": " + e.cause.Error()
 	}

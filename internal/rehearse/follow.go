@@ -1,6 +1,7 @@
 package rehearse
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -262,7 +263,7 @@ func blocked(now status.Status) *BlockedError {
 	}
 	for _, g := range now.Gates {
 		if g.Verdict != "pass" && len(g.Blocks) > 0 {
-			e.Gates = append(e.Gates, fmt.Sprintf("gate %s: %s: %s (source: %s)", g.Name, g.Verdict, g.Evidence, orText(g.Source, "nobody")))
+			e.Gates = append(e.Gates, fmt.Sprintf("gate %s: %s: %s (source: %s)", g.Name, g.Verdict, g.Evidence, cmp.Or(g.Source, "nobody")))
 		}
 	}
 	return e
@@ -273,11 +274,4 @@ func held(now status.Status, patience time.Duration) error {
 	e := blocked(now)
 	e.What = fmt.Sprintf("waited for %s: %s", patience, now.Detail)
 	return e
-}
-
-func orText(text, otherwise string) string {
-	if text == "" {
-		return otherwise
-	}
-	return text
 }

@@ -2,6 +2,7 @@ package rehearse
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -131,7 +132,7 @@ func (s *stage) watchAlone(ctx context.Context) Alone {
 			return a
 		}
 	}
-	a.Why = fmt.Sprintf("no further progress within %s; last error: %s", aloneLimit, orText(now.LastError, "none"))
+	a.Why = fmt.Sprintf("no further progress within %s; last error: %s", aloneLimit, cmp.Or(now.LastError, "none"))
 	if err := ctx.Err(); err != nil {
 		a.Why = err.Error()
 	}

@@ -1,6 +1,7 @@
 package rehearse
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -101,10 +102,11 @@ func drilled(p evidence.Pack) Promise {
 		if passed[kind] {
 			good = append(good, kind)
 		} else {
-			bad = append(bad, kind+": "+orText(why[kind], "no run is in the journal"))
+			bad = append(bad, kind+": "+cmp.Or(why[kind], "no run is in the journal"))
 		}
 	}
-	out := Promise{Text: "the failover drill passed", Kept: len(bad) == 0 && len(good) > 0, Seen: orText(strings.Join(good, ", "), "no drill ran")}
+	out := Promise{Text: "the failover drill passed", Kept: len(bad) == 0 && len(good) > 0,
+		Seen: cmp.Or(strings.Join(good, ", "), "no drill ran")}
 	if len(bad) > 0 {
 		out.Seen = strings.Join(bad, "; ")
 	}

@@ -93,7 +93,7 @@ func postMigration(s Seen) Promise {
 		case !n.Running:
 			return "not running"
 		case n.State != cluster.StatePostMigration:
-			return "the last state in its server log is " + orText(string(n.State), "none")
+			return "the last state in its server log is " + cmp.Or(string(n.State), "none")
 		default:
 			return ""
 		}
@@ -203,7 +203,7 @@ func drills(s Seen) Promise {
 		said = append(said, fmt.Sprintf("%s drill of controller %d %s", d.Kind, d.Node, word))
 	}
 	p.Kept = passed["clean"] && passed["crash"]
-	p.Seen = orText(strings.Join(said, "; "), "no drill ran")
+	p.Seen = cmp.Or(strings.Join(said, "; "), "no drill ran")
 	return p
 }
 
@@ -246,7 +246,7 @@ func everyNode(s Seen, role cluster.Role, text string, wrong func(Node) string) 
 		good = append(good, fmt.Sprint(n.ID))
 	}
 	if len(bad) > 0 || len(good) == 0 {
-		return Promise{Text: text, Seen: orText(strings.Join(bad, "; "), "no such node")}
+		return Promise{Text: text, Seen: cmp.Or(strings.Join(bad, "; "), "no such node")}
 	}
 	return Promise{Text: text, Kept: true, Seen: strings.Join(good, ", ")}
 }

@@ -118,7 +118,7 @@ func (s *stage) inspectUpgrade(ctx context.Context) (*Journey, error) {
 func (j *Journey) promises(s Seen) []Promise {
 	version := func(n Node) string {
 		if n.Version != j.To {
-			return "logged " + orText(n.Version, "no version")
+			return "logged " + cmp.Or(n.Version, "no version")
 		}
 		return ""
 	}
@@ -140,7 +140,8 @@ func (j *Journey) promises(s Seen) []Promise {
 		everyNode(s, cluster.Broker, "every broker runs Kafka "+j.To, version),
 		everyNode(s, cluster.Controller, "every controller runs Kafka "+j.To, version),
 		everyNode(s, cluster.Broker, asPlanned, restarts),
-		{Text: "ZooKeeper was decommissioned", Kept: len(j.ZooKeeper) == 0, Seen: "still running: " + orText(strings.Join(j.ZooKeeper, ", "), "none")},
+		{Text: "ZooKeeper was decommissioned", Kept: len(j.ZooKeeper) == 0,
+			Seen: "still running: " + cmp.Or(strings.Join(j.ZooKeeper, ", "), "none")},
 	}
 }
 

@@ -2,6 +2,7 @@ package findings
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -88,7 +89,7 @@ func checkMisspeltKeys(l *look) {
 	for _, f := range slices.Concat(l.brokerFiles(), l.controllerFiles()) {
 		for _, key := range f.doc.Keys() {
 			meant, ok := known[strings.ToLower(key)]
-			if low := strings.ToLower(key); !ok && low != key && slices.Contains(namesOf(known), low) {
+			if low := strings.ToLower(key); !ok && low != key && slices.Contains(slices.Collect(maps.Values(known)), low) {
 				meant, ok = low, true
 			}
 			if ok {
@@ -96,15 +97,6 @@ func checkMisspeltKeys(l *look) {
 			}
 		}
 	}
-}
-
-// namesOf are the right spellings.
-func namesOf(known map[string]string) []string {
-	var out []string
-	for _, right := range known {
-		out = append(out, right)
-	}
-	return out
 }
 
 var flaglessControllers = row{Row{Code: "MIG311", Severity: Block, Kind: gates.Safety, Start: true, Title: "A controller's properties file does not enable migration.",

@@ -2,6 +2,7 @@ package findings
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"migrator/internal/kafka/cluster"
@@ -51,12 +52,5 @@ func checkTlsLimits(l *look) {
 }
 
 func common(a, b string) bool {
-	for _, one := range items(a) {
-		for _, other := range items(b) {
-			if one == other {
-				return true
-			}
-		}
-	}
-	return false
+	return slices.ContainsFunc(items(a), func(one string) bool { return slices.Contains(items(b), one) })
 }

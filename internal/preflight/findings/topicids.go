@@ -1,6 +1,7 @@
 package findings
 
 import (
+	"cmp"
 	"encoding/base64"
 	"fmt"
 	"slices"
@@ -31,7 +32,7 @@ func checkTopicsWithoutID(l *look) {
 		case t.fault != "":
 		case lost:
 			l.lostIDs, l.breaksRestart = append(l.lostIDs, all), true
-			l.found(t.path, fmt.Sprintf("the brokers use the topic ID %s, but the znode has %s", id, orNone(t.id)),
+			l.found(t.path, fmt.Sprintf("the brokers use the topic ID %s, but the znode has %s", id, cmp.Or(t.id, "none")),
 				"Do not restart a broker. Run "+cmdline.For(l.s.Migration.Name, "migrator migration repair").Code()+", which writes this ID back. Then stop using tools that write to ZooKeeper directly (--zookeeper).")
 		case t.id == "" && len(all.InUse()) > 1:
 			l.found(t.path, "no topic_id, and the brokers use different IDs: "+some(all.InUse()),
@@ -51,13 +52,6 @@ func checkTopicsWithoutID(l *look) {
 	if len(l.items) > 0 {
 		l.concerns(l.brokerNodes()...) // the remedies depend on their disks
 	}
-}
-
-func orNone(id string) string {
-	if id == "" {
-		return "none"
-	}
-	return id
 }
 
 func (l *look) inspectedAllLogDirs() bool {

@@ -5,8 +5,9 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"unicode/utf8"
+
+	"migrator/internal/base/humanize"
 )
 
 // object reads a znode's JSON object with names in their own case, as Kafka
@@ -72,11 +73,7 @@ func some[T any](list []T) string {
 	for _, v := range list[:min(len(list), shownNames)] {
 		out = append(out, fmt.Sprint(v))
 	}
-	text := strings.Join(out, ", ")
-	if more := len(list) - shownNames; more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
+	return humanize.Sample(out, len(list))
 }
 
 // sortedKeys are a map's keys in order.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"migrator/internal/config"
@@ -158,12 +159,7 @@ func (n *node) inMode(modes ...cluster.Mode) bool {
 	if !n.serves() {
 		return false
 	}
-	for _, m := range modes {
-		if n.proc.mode == m {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(modes, n.proc.mode)
 }
 
 // launch makes a process out of the file as it is now.

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/config/secrets"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -162,12 +163,6 @@ func migrationState(name string) (cluster.MigrationState, bool) {
 // keepNewest moves a text to the end. Each is kept once: a broker without
 // controller repeats one line many times a second.
 func keepNewest(list []string, text string) []string {
-	kept := make([]string, 0, len(list)+1)
-	for _, t := range list {
-		if t != text {
-			kept = append(kept, t)
-		}
-	}
-	kept = append(kept, text)
+	kept := append(lists.Without(list, []string{text}), text)
 	return kept[max(0, len(kept)-maxNotes):]
 }

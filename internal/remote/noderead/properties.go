@@ -7,9 +7,9 @@ import (
 	"io/fs"
 	"path"
 	"strconv"
-	"strings"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/configgen"
 	"migrator/internal/remote"
 )
 
@@ -17,16 +17,6 @@ import (
 type Reader interface {
 	ReadFile(ctx context.Context, path string) ([]byte, error)
 	Stat(ctx context.Context, path string) (remote.Info, error)
-}
-
-// Properties returns a node's properties file with its hash in hex. Content
-// may hold secrets. A missing file is fs.ErrNotExist.
-func Properties(ctx context.Context, node Reader, path string) (content []byte, sha256 string, err error) {
-	content, err = node.ReadFile(ctx, path)
-	if err != nil {
-		return nil, "", fmt.Errorf("read properties: %w", err)
-	}
-	return content, remote.Sum(content), nil
 }
 
 // Meta is meta.properties of one log folder. Version is 0 on brokers that
@@ -67,7 +57,10 @@ func MetaProperties(ctx context.Context, node Reader, dirs []string) ([]Meta, er
 // ParseMeta understands one meta.properties. Unknown keys are ignored, an
 // unknown version is an error.
 func ParseMeta(dir string, content []byte) (Meta, error) {
-	keys := pairs(string(content))
+	keys, err := configgen.Values(content)
+	if err != nil {
+		return Meta{}, err
+	}
 	meta := Meta{Dir: dir, Exists: true}
 	if v, ok := keys["version"]; ok {
 		n, err := strconv.Atoi(v)
@@ -100,22 +93,6 @@ func optional(keys map[string]string, key string) *string {
 	}
 	v = sanitize.Truncate(clean([]byte(v)), maxText)
 	return &v
-}
-
-// pairs splits the few plain lines that Kafka itself writes; a full reader of
-// properties files is not needed for them. The last of two equal keys counts.
-func pairs(content string) map[string]string {
-	keys := map[string]string{}
-	for line := range strings.Lines(content) {
-		line = strings.TrimSpace(line)
-		if line == "" || line[0] == '#' || line[0] == '!' {
-			continue
-		}
-		if i := strings.IndexAny(line, "=:"); i >= 0 {
-			keys[strings.TrimSpace(line[:i])] = strings.TrimSpace(line[i+1:])
-		}
-	}
-	return keys
 }
 
 // CleanShutdown says whether every log folder carries the mark of a clean

@@ -1,8 +1,6 @@
 package noderead
 
 import (
-	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
@@ -26,6 +24,7 @@ func TestParseMeta(t *testing.T) {
 		{name: "a formatted controller", content: "version=1\r\nnode.id=3001\r\ncluster.id=c\r\n", want: Meta{Version: 1, NodeID: ptr(int32(3001)), ClusterID: ptr("c")}},
 		{name: "no version means 0", content: "cluster.id=c", want: Meta{ClusterID: ptr("c")}},
 		{name: "node.id does not count in version 0", content: "version=0\nnode.id=4\n", want: Meta{}},
+		{name: "spaces as separators, as in Java", content: "version 1\nnode.id 7\n", want: Meta{Version: 1, NodeID: ptr(int32(7))}},
 		{name: "empty", content: "", want: Meta{}},
 		{name: "unknown version", content: "version=2\n", wantErr: true},
 		{name: "no number", content: "version=one\n", wantErr: true},
@@ -66,18 +65,6 @@ func TestMetaPropertiesOfSeveralFolders(t *testing.T) {
 	write(t, filepath.Join(b, "meta.properties"), "version=9\n")
 	if _, err := MetaProperties(t.Context(), remote.NewLocal(), []string{a, b}); err == nil {
 		t.Error("a partial reading passed for a whole one")
-	}
-}
-
-func TestProperties(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "server.properties")
-	if _, _, err := Properties(t.Context(), remote.NewLocal(), path); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("error %v, want not exist", err)
-	}
-	write(t, path, "a=1\n")
-	content, sum, err := Properties(t.Context(), remote.NewLocal(), path)
-	if err != nil || string(content) != "a=1\n" || sum != remote.Sum([]byte("a=1\n")) {
-		t.Errorf("%q %s %v", content, sum, err)
 	}
 }
 
