@@ -15,9 +15,9 @@ import (
 )
 
 // Each fixture is a recovery that failed in the second of its two steps. The fixtures are format 1
-// journals written by two different builds.
+// journals written by different builds.
 func TestResume_ContinuesAJournalOfFormat1(t *testing.T) {
-	for _, fixture := range []string{"format1", "6685811"} {
+	for _, fixture := range []string{"format1", "6685811", "1.2.0"} {
 		t.Run(fixture, func(t *testing.T) { resumeFixture(t, "testdata/"+fixture) })
 	}
 }
