@@ -24,14 +24,10 @@ func (r *repair) requireApproval(p recovery.Plan) (recovery.Plan, error) {
 			return p, &answered{code: exitWaiting, text: "not started. If every sentence is true, approve it with:\n  " + r.approvalCommand(p)}
 		}
 		fmt.Fprintln(r.cmd.ErrOrStderr(), "\nType each sentence only if it is true. Any other input cancels the plan.")
-		for _, sentence := range p.Sentences {
-			if err := promptFor(r.cmd, sentence, func(typed string) bool { return recovery.Confirms(typed, sentence) }); err != nil {
+		for _, sentence := range slices.Concat(p.Sentences, []string{r.finalVerb() + " " + r.target.cluster.Name}) {
+			if err := promptFor(r.cmd, sentence); err != nil {
 				return p, err
 			}
-		}
-		final := r.finalVerb() + " " + r.target.cluster.Name
-		if err := promptFor(r.cmd, final, func(typed string) bool { return typed == final }); err != nil {
-			return p, err
 		}
 		r.digest, r.confirmed = p.Digest, p.Sentences
 		var err error
@@ -43,7 +39,7 @@ func (r *repair) requireApproval(p recovery.Plan) (recovery.Plan, error) {
 		return p, recovery.RefuseAs(recovery.PlanChanged, "%s: the plan is now %s. Nothing was started. Run the command without --digest to review it", digests.Mismatch(r.digest), p.Digest)
 	}
 	for _, sentence := range p.Sentences {
-		if !slices.ContainsFunc(r.confirmed, func(typed string) bool { return recovery.Confirms(typed, sentence) }) {
+		if !slices.Contains(r.confirmed, sentence) {
 			return p, &answered{code: exitWaiting, text: "not started. If this statement is true, add " + cmdline.New("--confirm %v", sentence).String()}
 		}
 	}
@@ -51,9 +47,9 @@ func (r *repair) requireApproval(p recovery.Plan) (recovery.Plan, error) {
 }
 
 // promptFor shows the text to type on a line of its own, unwrapped, so that it can be copied.
-func promptFor(cmd *cobra.Command, text string, accepts func(typed string) bool) error {
+func promptFor(cmd *cobra.Command, text string) error {
 	fmt.Fprintf(cmd.ErrOrStderr(), "\n  %s\n", sanitize.Line(text))
-	return promptLine(cmd, ">", accepts)
+	return promptLine(cmd, ">", func(typed string) bool { return typed == text })
 }
 
 // finalVerb is the verb that an operator types last.

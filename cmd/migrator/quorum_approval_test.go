@@ -13,7 +13,7 @@ func TestPromptFor_ShowsTheSentenceOnItsOwnLine(t *testing.T) {
 	var shown strings.Builder
 	cmd.SetIn(strings.NewReader(sentence + "\n"))
 	cmd.SetErr(&shown)
-	err := promptFor(&cmd, sentence, func(typed string) bool { return typed == sentence })
+	err := promptFor(&cmd, sentence)
 	if want := "\n  " + sentence + "\n> "; err != nil || shown.String() != want {
 		t.Errorf("prompt = %q, %v, want %q", shown.String(), err, want)
 	}

@@ -115,9 +115,6 @@ func TestQuorumRecover_PolicyAndAbort(t *testing.T) {
 	q := newLostQuorum(t)
 	q.run(q.args("recover", "--abort"), 3, "no unfinished recovery")
 	approval := q.approval(q.args("recover"), "run the freeze hook", "MIGRATOR_LAST_PLAN=true")
-	for i := range approval { // as a script for an earlier release would confirm it
-		approval[i] = strings.Replace(approval[i], "metadata records", "records", 1)
-	}
 	q.run(approval, 1, "the freeze hook failed, and the plan continues", "the only voter", "receiver automation was not notified", "--abort")
 	if want := []notify.Kind{notify.QuorumPlanStarted, notify.QuorumPlanFailed}; !slices.Equal(q.notified, want) {
 		t.Errorf("notified of %v, want %v", q.notified, want)

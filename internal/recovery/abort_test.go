@@ -45,12 +45,3 @@ func TestWithPolicy_AsksAboutTheServiceAfterFinalize(t *testing.T) {
 		t.Error("thaw may enable configuration management in the middle of a migration")
 	}
 }
-
-func TestConfirms(t *testing.T) {
-	const sentence = "lose at least 7 metadata records"
-	for typed, want := range map[string]bool{sentence: true, "lose at least 7 records": true, "lose at least 8 records": false, "": false} {
-		if Confirms(typed, sentence) != want {
-			t.Errorf("%q: want %v", typed, want)
-		}
-	}
-}

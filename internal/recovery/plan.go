@@ -120,10 +120,9 @@ type Plan struct {
 	RaiseEpochs bool `json:"raise_epochs,omitempty"`
 	// Left lists the follow-up tasks that the plan cannot perform.
 	Left []string `json:"left"`
+	// Losses are the metadata records that the plan may drop. Each has its confirmation in Sentences.
+	Losses []Loss `json:"losses,omitempty"`
 
-	// Losses are not journaled, because earlier releases reject unknown fields. Each loss has an
-	// entry in Sentences, which is journaled.
-	Losses []Loss `json:"-"`
 	// Files maps hashes to file contents, which may contain secrets.
 	Files map[string][]byte `json:"-"`
 
@@ -164,6 +163,7 @@ const (
 func (p *Plan) computeDigest() {
 	hashed := *p
 	hashed.Found, hashed.Held, hashed.Left = nil, nil, nil
+	hashed.Losses = nil        // Sentences covers them
 	if p.Verb != VerbRecover { // the log of a working quorum keeps advancing
 		hashed.Source, hashed.Position = 0, kraftlog.Position{}
 	}

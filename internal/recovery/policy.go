@@ -54,9 +54,3 @@ func WithPolicy(p Plan, m config.Migration, emergency bool) Plan {
 	p.computeDigest()
 	return p
 }
-
-// Confirms reports whether typed text confirms a sentence. It accepts "records" for "metadata
-// records", for compatibility with existing scripts.
-func Confirms(typed, sentence string) bool {
-	return typed == sentence || typed == strings.ReplaceAll(sentence, "metadata records", "records")
-}
