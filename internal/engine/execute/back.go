@@ -29,13 +29,17 @@ type way struct {
 // meanwhile. The transaction may have been applied, so each repeat begins with a probe.
 func (e *Executor) revertZnodesPersistently(ctx context.Context, t Task) (Result, error) {
 	res, err := e.revertZnodes(ctx, t)
-	disconnected := func() bool { return zooKeeperAway(err) || nodectl.IsTransient(err) }
-	for end := time.Now().Add(nodectl.ReconnectLimit); disconnected() && time.Now().Before(end) && sleep.For(ctx, time.Second) == nil; {
-		switch found, _, unreadable := e.probeZnodes(ctx, t); {
-		case found == ProbedDone:
-			return res, nil
-		case unreadable == nil:
-			res, err = e.revertZnodes(ctx, t)
+	for attempt := range sleep.PollFor(ctx, time.Second, nodectl.ReconnectLimit) {
+		if attempt > 0 {
+			switch found, _, unreadable := e.probeZnodes(ctx, t); {
+			case found == ProbedDone:
+				return res, nil
+			case unreadable == nil:
+				res, err = e.revertZnodes(ctx, t)
+			}
+		}
+		if !zooKeeperAway(err) && !nodectl.IsTransient(err) {
+			break
 		}
 	}
 	if err != nil {

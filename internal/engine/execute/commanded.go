@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/engine/nodectl"
 	"migrator/internal/remote"
@@ -52,9 +53,7 @@ func commanded(ctx context.Context, t Task, n config.Node, node remote.Node) (*n
 func late(ctx context.Context, f *noderead.Commanded) (string, bool, error) {
 	limited, cancel := context.WithTimeout(ctx, lateLimit)
 	defer cancel()
-	tick := time.NewTicker(nodectl.PollInterval)
-	defer tick.Stop()
-	for {
+	for range sleep.Poll(limited, nodectl.PollInterval) {
 		got, err := f.Poll(limited)
 		if line, seen := first(got.Events, noderead.ShutDown); seen {
 			return line, true, nil
@@ -65,10 +64,6 @@ func late(ctx context.Context, f *noderead.Commanded) (string, bool, error) {
 		if err != nil {
 			return "", false, err
 		}
-		select {
-		case <-limited.Done():
-			return "", false, nil
-		case <-tick.C:
-		}
 	}
+	return "", false, nil
 }

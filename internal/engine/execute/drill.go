@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/engine/drill"
@@ -185,10 +186,10 @@ func (e *Executor) startUntil(ctx context.Context, t Task, full func(context.Con
 	limited, cancel := context.WithTimeout(ctx, limit)
 	defer t.report(Progress{})
 	defer cancel()
-	tick := time.NewTicker(nodectl.PollInterval)
-	defer tick.Stop()
 	started := map[int32]time.Time{}
-	for {
+	var missing string
+	var cause error
+	for range sleep.Poll(limited, nodectl.PollInterval) {
 		unstarted := e.startControllers(ctx, t, started)
 		if unstarted != nil && !nodectl.IsTransient(unstarted) {
 			return unstarted
@@ -197,12 +198,9 @@ func (e *Executor) startUntil(ctx context.Context, t Task, full func(context.Con
 		if err == nil && ok {
 			return nil
 		}
-		select {
-		case <-limited.Done():
-			return fmt.Errorf("the quorum is not healthy after an interrupted drill: %s: %w", lacks, errors.Join(unstarted, err, limited.Err()))
-		case <-tick.C:
-		}
+		missing, cause = lacks, errors.Join(unstarted, err)
 	}
+	return fmt.Errorf("the quorum is not healthy after an interrupted drill: %s: %w", missing, errors.Join(cause, limited.Err()))
 }
 
 // startControllers starts those that do not run and were not just started.

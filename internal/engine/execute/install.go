@@ -58,15 +58,12 @@ func (e *Executor) install(ctx context.Context, t Task) (Result, error) {
 // runToCompletion repeats a command after each lost connection, because only its exit code shows
 // the outcome.
 func runToCompletion(ctx context.Context, node remote.Node, n config.Node, a plan.Action) error {
-	for {
-		lost, err := nodectl.Send(ctx, nodectl.Persist, node, n, a)
-		if !lost || err != nil {
+	for range sleep.Poll(ctx, nodectl.DoubtLimit) {
+		if lost, err := nodectl.Send(ctx, nodectl.Persist, node, n, a); !lost || err != nil {
 			return err
 		}
-		if err := sleep.For(ctx, nodectl.DoubtLimit); err != nil {
-			return fmt.Errorf("%s %s: %w", a.Kind, nodectl.Label(n), remote.ErrLost)
-		}
 	}
+	return fmt.Errorf("%s %s: %w", a.Kind, nodectl.Label(n), remote.ErrLost)
 }
 
 // preserveProperties restores the planned properties file with its previous owner and mode. A new

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
@@ -197,23 +198,18 @@ func (e *Executor) formatted(ctx context.Context, t Task, n config.Node, node re
 // probeFormatting: a format command begun before the service was killed, or its
 // connection was lost, may still be running, so "not formatted" counts only when it lasts.
 func (e *Executor) probeFormatting(ctx context.Context, t Task) (Probed, string, error) {
-	limited, cancel := context.WithTimeout(ctx, formatLimit)
-	defer cancel()
-	tick := time.NewTicker(nodectl.PollInterval)
-	defer tick.Stop()
-	for {
-		found, how, err := e.probeFormat(ctx, t)
+	var how string
+	for range sleep.PollFor(ctx, nodectl.PollInterval, formatLimit) {
+		found, text, err := e.probeFormat(ctx, t)
 		if err != nil || found == ProbedDone {
-			return found, how, err
+			return found, text, err
 		}
-		select {
-		case <-ctx.Done():
-			return ProbedUnknown, "", ctx.Err()
-		case <-limited.Done():
-			return found, how, nil
-		case <-tick.C:
-		}
+		how = text
 	}
+	if ctx.Err() != nil {
+		return ProbedUnknown, "", ctx.Err()
+	}
+	return ProbedNotDone, how, nil
 }
 
 // start gives the start command and waits until the process exists.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/engine/drill"
 	"migrator/internal/engine/nodectl"
@@ -55,7 +56,7 @@ func (e *Executor) byHand(t Task, n config.Node, take []string, missed *atomic.B
 		Return: func(ctx context.Context) error {
 			t.report(Progress{Manual: personal(plan.Start, n, n.Commands.Start)})
 			defer t.report(Progress{})
-			return e.untilUp(ctx, n, true)
+			return e.untilUp(ctx, n)
 		}}
 }
 
@@ -68,10 +69,8 @@ const (
 // when that was first seen: a clean stop hands the lead over before it closes the
 // port. One that loses the lead and stays up was not taken away by anybody.
 func (e *Executor) untilGone(ctx context.Context, n config.Node) (gone time.Time, err error) {
-	tick := time.NewTicker(watchEvery)
-	defer tick.Stop()
 	asked := time.Now()
-	for {
+	for range sleep.Poll(ctx, watchEvery) {
 		up, err := e.isUp(ctx, n)
 		switch {
 		case err == nil && !up && gone.IsZero():
@@ -89,27 +88,17 @@ func (e *Executor) untilGone(ctx context.Context, n config.Node) (gone time.Time
 			}
 			cancel()
 		}
-		select {
-		case <-ctx.Done():
-			return gone, fmt.Errorf("wait for the manual action on %s: %w", nodectl.Label(n), ctx.Err())
-		case <-tick.C:
-		}
 	}
+	return gone, fmt.Errorf("wait for the manual action on %s: %w", nodectl.Label(n), ctx.Err())
 }
 
-func (e *Executor) untilUp(ctx context.Context, n config.Node, want bool) error {
-	tick := time.NewTicker(watchEvery)
-	defer tick.Stop()
-	for {
-		if up, err := e.isUp(ctx, n); err == nil && up == want {
+func (e *Executor) untilUp(ctx context.Context, n config.Node) error {
+	for range sleep.Poll(ctx, watchEvery) {
+		if up, err := e.isUp(ctx, n); err == nil && up {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("wait for the manual action on %s: %w", nodectl.Label(n), ctx.Err())
-		case <-tick.C:
-		}
 	}
+	return fmt.Errorf("wait for the manual action on %s: %w", nodectl.Label(n), ctx.Err())
 }
 
 // isUp says whether a node runs: by its command, or by the port of a controller

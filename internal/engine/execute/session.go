@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/engine/nodectl"
@@ -44,15 +45,9 @@ func (e *Executor) awaitSessionExpiry(ctx context.Context, t Task, n config.Node
 	limit := readSessionTimeout(ctx, n, node) + sessionMargin
 	t.report(Progress{Text: fmt.Sprintf("broker %d will be started when ZooKeeper has expired the session of its previous process, within %s", n.ID, limit)})
 	defer t.report(Progress{})
-	tick, deadline := time.NewTicker(sessionPollInterval), time.After(limit)
-	defer tick.Stop()
-	for isRegistered() {
-		select {
-		case <-ctx.Done():
+	for range sleep.PollFor(ctx, sessionPollInterval, limit) {
+		if !isRegistered() {
 			return
-		case <-deadline:
-			return
-		case <-tick.C:
 		}
 	}
 }

@@ -47,15 +47,16 @@ func (e *Executor) validateFeatures(ctx context.Context, t Task) (Result, error)
 	return Result{}, fmt.Errorf("no feature was raised: %w", err)
 }
 
-func retryUntilAccepted(ctx context.Context, request func(context.Context) error) error {
-	for deadline := time.Now().Add(featureRetryTimeout); ; {
+func retryUntilAccepted(ctx context.Context, request func(context.Context) error) (err error) {
+	for range sleep.PollFor(ctx, time.Second, featureRetryTimeout) {
 		limited, cancel := context.WithTimeout(ctx, featureRetryTimeout)
-		err := request(limited)
+		err = request(limited)
 		cancel()
-		if err == nil || errors.Is(err, nodectl.ErrNotBegun) || time.Now().After(deadline) || sleep.For(ctx, time.Second) != nil {
-			return err
+		if err == nil || errors.Is(err, nodectl.ErrNotBegun) {
+			break
 		}
 	}
+	return err
 }
 
 // stopZooKeeper runs the stop command of one server. A gate verifies that the server is down.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
@@ -91,14 +92,12 @@ var ErrNoEffect = errors.New("the command had no lasting effect")
 // Await waits until the process exists, or not, and gives up some time after
 // `running` first said the opposite. While it says nothing nobody knows.
 func Await(ctx context.Context, n config.Node, node remote.Node, want bool, limit time.Duration) error {
-	tick := time.NewTicker(PollInterval)
-	defer tick.Stop()
 	why, since := "", time.Time{}
 	look, seen := IsRunning, "the `running` command reports false"
 	if !want {
 		look, seen = MayRun, "its process still exists, or the `running` command says so"
 	}
-	for {
+	for range sleep.Poll(ctx, PollInterval) {
 		running, err := look(ctx, n, node)
 		switch {
 		case err != nil:
@@ -110,18 +109,14 @@ func Await(ctx context.Context, n config.Node, node remote.Node, want bool, limi
 		case time.Since(since) >= limit:
 			return fmt.Errorf("%w: %s", ErrNoEffect, seen)
 		}
-		select {
-		case <-ctx.Done():
-			// The deadline may have passed while this process was suspended, so one more check decides.
-			if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-				if running, err := look(context.WithoutCancel(ctx), n, node); err == nil && running == want {
-					return nil
-				}
-			}
-			return fmt.Errorf("%s: %w", why, ctx.Err())
-		case <-tick.C:
+	}
+	// The deadline may have passed while this process was suspended, so one more check decides.
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		if running, err := look(context.WithoutCancel(ctx), n, node); err == nil && running == want {
+			return nil
 		}
 	}
+	return fmt.Errorf("%s: %w", why, ctx.Err())
 }
 
 // IsRunning asks the node's running command: exit 0 yes, 1 to 4 no, else unknown.

@@ -54,16 +54,17 @@ func lockHolder(ctx context.Context, n config.Node, node remote.Node) (string, e
 func AwaitOldProcess(ctx context.Context, n config.Node, node remote.Node, limit time.Duration) (running bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	for !RunsAlready(ctx, n, node) {
-		var pid string
+	var pid string
+	for range sleep.Poll(ctx, PollInterval) {
+		if RunsAlready(ctx, n, node) {
+			return true, nil
+		}
 		if err := Persist(ctx, func() (err error) { pid, err = lingeringPID(ctx, n, node); return err }); err != nil || pid == "" {
 			return false, err
 		}
-		if sleep.For(ctx, PollInterval) != nil {
-			return false, fmt.Errorf("%s was not started, because its process %s still exists although the `running` command reports that it has stopped", Label(n), pid)
-		}
 	}
-	return true, nil
+	return false, fmt.Errorf("%s was not started, because its process %s still exists although the `running` command reports that it has stopped",
+		Label(n), pid)
 }
 
 // RunsAlready keeps a start command from restarting a node, as `docker compose up` would after

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/remote"
 )
 
@@ -29,22 +30,15 @@ func Once(_ context.Context, try func() error) error { return try() }
 // Persist tries again while the way to the node is broken, for ReconnectLimit after that
 // was first seen: a try on a host that hangs may take longer by itself.
 func Persist(ctx context.Context, try func() error) error {
-	until, pause := time.Time{}, PollInterval
-	for {
-		err := try()
-		if until.IsZero() {
-			until = time.Now().Add(ReconnectLimit)
+	err := try()
+	until := time.Now().Add(ReconnectLimit)
+	for pause := PollInterval; IsTransient(err) && !time.Now().After(until); pause = min(2*pause, mostPause) {
+		if sleep.For(ctx, pause) != nil {
+			break
 		}
-		if !IsTransient(err) || time.Now().After(until) {
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return err
-		case <-time.After(pause):
-		}
-		pause = min(2*pause, mostPause)
+		err = try()
 	}
+	return err
 }
 
 // IsTransient tells a way to the node that broke or leads nowhere just now from

@@ -32,7 +32,8 @@ func (r *Reader) checkBrokers(ctx context.Context, o *quorum.Observation, wipeOn
 	}
 	defer brokers.Close()
 	var first, last quorum.BrokerSample
-	for begun := time.Now(); ; {
+	var straying []quorum.Broker
+	for range sleep.PollFor(ctx, sampleInterval, brokerTimeout) {
 		s, ok := r.sampleBrokers(ctx, brokers, leader, wipeOnly)
 		if !ok {
 			return false
@@ -50,18 +51,18 @@ func (r *Reader) checkBrokers(ctx context.Context, o *quorum.Observation, wipeOn
 				return true
 			}
 		}
-		var straying []quorum.Broker
 		if !wipeOnly {
 			o.Brokers = s.Brokers(o.Before.HighWatermark, first)
 			straying = quorum.Straying(o.Brokers)
 		}
 		// Do not wait again for the brokers that the last check already waited for.
 		settled := !ahead && (len(straying) == 0 || slices.Equal(straying, r.straying))
-		if last = s; settled || time.Since(begun) >= brokerTimeout || sleep.For(ctx, sampleInterval) != nil {
-			r.straying = straying
-			return true
+		if last = s; settled {
+			break
 		}
 	}
+	r.straying = straying
+	return true
 }
 
 func (r *Reader) sampleBrokers(ctx context.Context, brokers *kafkaread.Brokers, leader quorum.Controller, wipeOnly bool) (s quorum.BrokerSample, ok bool) {

@@ -125,13 +125,15 @@ func (r *Reader) Observe(ctx context.Context, timeout time.Duration) (quorum.Obs
 	if len(r.cluster.Nodes) == 0 {
 		r.discover(ctx)
 	}
-	begun, last := time.Now(), r.sample(ctx)
+	begun := time.Now()
+	var last quorum.Observation
 	var applied map[int32]int64
-	for round := 1; ; round++ {
-		if err := sleep.For(ctx, sampleInterval); err != nil {
-			return quorum.Observation{}, err
-		}
+	for round := range sleep.Poll(ctx, sampleInterval) {
 		o := r.sample(ctx)
+		if round == 0 { // progress shows only between two samples
+			last = o
+			continue
+		}
 		leaders := o.Leaders()
 		for _, previous := range last.Leaders() {
 			if len(leaders) > 0 && hasAdvanced(previous.Answer, leaders[0].Answer) {
@@ -154,6 +156,7 @@ func (r *Reader) Observe(ctx context.Context, timeout time.Duration) (quorum.Obs
 			applied = r.appliedOffsets(ctx, maxWitnesses)
 		}
 	}
+	return quorum.Observation{}, ctx.Err()
 }
 
 func hasAdvanced(before, now facts.Quorum) bool {

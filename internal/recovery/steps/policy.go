@@ -53,7 +53,8 @@ func (q *Runner) withBrokerPolicy(ctx context.Context, m member, pending bool, r
 
 // awaitGateCommand waits until gates.command allows the restart of a broker.
 func (q *Runner) awaitGateCommand(ctx context.Context, id int32) error {
-	for reported := ""; ; {
+	var reported string
+	for range sleep.Poll(ctx, gateCommandEvery) {
 		err := q.runGateCommand(ctx, id)
 		if err == nil {
 			q.notePassed(gateCommandCheck)
@@ -63,10 +64,8 @@ func (q *Runner) awaitGateCommand(ctx context.Context, id int32) error {
 			reported = err.Error()
 			q.Waits(fmt.Sprintf("gates.command blocks the restart of broker %d: %s", id, reported))
 		}
-		if sleep.For(ctx, gateCommandEvery) != nil {
-			return fmt.Errorf("%w: gates.command blocks the restart of broker %d: %s. %s", context.Cause(ctx), id, reported, emergencyHint)
-		}
 	}
+	return fmt.Errorf("%w: gates.command blocks the restart of broker %d: %s. %s", context.Cause(ctx), id, reported, emergencyHint)
 }
 
 const gateCommandCheck = "gates.command"

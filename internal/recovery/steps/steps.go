@@ -200,7 +200,8 @@ func (m member) checkRunning(ctx context.Context) error {
 func (q *Runner) retryUntil(ctx context.Context, try func() error) error {
 	const reportInterval = 20 * time.Second
 	var lastErr error
-	for lastReport := time.Now(); ; {
+	lastReport := time.Now()
+	for range sleep.Poll(ctx, retryInterval) {
 		err := try()
 		if _, refused := errors.AsType[*recovery.Refusal](err); err == nil || refused {
 			return err
@@ -212,10 +213,8 @@ func (q *Runner) retryUntil(ctx context.Context, try func() error) error {
 			lastReport = time.Now()
 			q.Waits(lastErr.Error())
 		}
-		if sleep.For(ctx, retryInterval) != nil {
-			return fmt.Errorf("%w: %w", context.Cause(ctx), lastErr)
-		}
 	}
+	return fmt.Errorf("%w: %w", context.Cause(ctx), lastErr)
 }
 
 // planCluster returns the cluster with only the nodes of the plan.
