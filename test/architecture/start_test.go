@@ -24,7 +24,8 @@ func TestStart_HasOnePathThroughTheGuard(t *testing.T) {
 		// A new caller must not pass a start command. Send refuses one.
 		{"nodectl.Run", "", append(in(executePackage, "archive.go archive", "archive.go archiveContents", "archive.go probeMkdir",
 			"install.go preserveProperties", "reboot.go disable", "reboot.go enable"), stepsPackage+"steps.go run")},
-		{" Run()", nodectlPackage, in(nodectlPackage, "command.go Send", "disrupt.go SendStop", "ownership.go Chown",
+		{" Run()", nodectlPackage, in(nodectlPackage, "command.go runOrLose", "ownership.go Chown",
 			"start_guard.go SendStart", "start_guard.go resetsFailedUnit")},
+		{" runOrLose()", "", in(nodectlPackage, "command.go Send", "disrupt.go SendStop")},
 	})
 }

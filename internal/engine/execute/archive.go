@@ -14,14 +14,10 @@ import (
 
 // archive moves a controller's log directory to a backup location. A directory that has been part
 // of a quorum is never formatted again.
-func (e *Executor) archive(ctx context.Context, t Task) (Result, error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return Result{}, err
-	}
+func (e *Executor) archive(ctx context.Context, t Task, n config.Node, node remote.Node) (Result, error) {
 	res := Result{Detail: "moved to " + t.Action.Argv[len(t.Action.Argv)-1]}
 	tried := false
-	err = nodectl.Persist(ctx, func() error {
+	err := nodectl.Persist(ctx, func() error {
 		running, err := nodectl.MayRun(ctx, n, node)
 		switch {
 		case err != nil:

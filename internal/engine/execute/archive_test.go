@@ -93,7 +93,7 @@ func TestStop_RequiresArchivableDirectory(t *testing.T) {
 	h := &host{runs: true, breaks: map[string][]error{"mkdir": {errBecomeDenied, errBecomeDenied}}}
 	stop := task(plan.Stop, "stop")
 	stop.Step = plan.Step{Kind: plan.StopControllers, Actions: []plan.Action{{Kind: plan.Archive, Node: &n.ID, Path: "/d", Argv: []string{"mv", "/d", "/d.aside"}}}}
-	if _, err := h.on().stop(t.Context(), stop); err == nil || slices.Contains(h.heard, "stop") {
+	if _, err := h.on().Do(t.Context(), stop); err == nil || slices.Contains(h.heard, "stop") {
 		t.Errorf("got error %v and commands %v, want an error and no stop", err, h.heard)
 	}
 }
@@ -113,12 +113,12 @@ func TestStop_PermanentStopDoesNotWaitForShutdownMessage(t *testing.T) {
 	t.Cleanup(e.zk.Close)
 	stop := task(plan.Stop, "stop")
 	stop.Step.Kind = plan.StopControllers
-	if res, err := e.stop(t.Context(), stop); err != nil || res.Detail != "stopped" || res.Unclean {
+	if res, err := e.Do(t.Context(), stop); err != nil || res.Detail != "stopped" || res.Unclean {
 		t.Errorf("%+v, %v", res, err)
 	}
 	s.Keep("/", "kafka:secret")
 	h.runs, h.heard = true, nil
-	if _, err := e.stop(t.Context(), stop); err == nil || slices.Contains(h.heard, "stop") {
+	if _, err := e.Do(t.Context(), stop); err == nil || slices.Contains(h.heard, "stop") {
 		t.Errorf("got error %v and commands %v, want no stop when ZooKeeper would reject the later steps", err, h.heard)
 	}
 }

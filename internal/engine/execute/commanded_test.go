@@ -63,7 +63,7 @@ func TestACleanStopOfWhichACommandTells(t *testing.T) {
 					t.Fatal("the stop command failed")
 				}
 			}
-			res, err := e.stop(t.Context(), do)
+			res, err := e.Do(t.Context(), do)
 			if err != nil || res.Unclean != tt.unclean || !strings.Contains(res.Detail, tt.how) {
 				t.Errorf("unclean %v, %q, %v; want %v, %q", res.Unclean, res.Detail, err, tt.unclean, tt.how)
 			}

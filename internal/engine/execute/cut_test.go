@@ -39,7 +39,7 @@ func TestAStopOfANodeThatSomebodyStoppedBefore(t *testing.T) {
 			m := config.Migration{Nodes: []config.Node{n}}
 			m.Gates.StepTimeout = 10 * time.Second
 			e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: node}}
-			res, err := e.stop(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
+			res, err := e.Do(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
 			if err != nil || res.Unclean != tt.unclean {
 				t.Errorf("unclean %v, %q, %v; want unclean %v", res.Unclean, res.Detail, err, tt.unclean)
 			}
@@ -68,10 +68,10 @@ func TestALinkCutWhileANodeStopsOrStarts(t *testing.T) {
 	m := config.Migration{Nodes: []config.Node{n}}
 	m.Gates.StepTimeout = 10 * time.Second
 	e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: cutOff{remote.NewLocal()}}}
-	if _, err := e.start(t.Context(), Task{Start: gates.StartPermit{Trusted: true}, Action: plan.Action{ID: "start-7", Kind: plan.Start, Node: &n.ID, Argv: n.Commands.Start}}); err != nil {
+	if _, err := e.Do(t.Context(), Task{Start: gates.StartPermit{Trusted: true}, Action: plan.Action{ID: "start-7", Kind: plan.Start, Node: &n.ID, Argv: n.Commands.Start}}); err != nil {
 		t.Errorf("start: %v", err)
 	}
-	if _, err := e.stop(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}}); err != nil {
+	if _, err := e.Do(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}}); err != nil {
 		t.Errorf("stop: %v", err)
 	}
 }
@@ -83,7 +83,7 @@ func TestALinkCutWhileAFolderIsFormatted(t *testing.T) {
 	n := config.Node{Node: cluster.Node{ID: 3001, Role: cluster.Controller}, LogDirs: []string{dir}}
 	argv := []string{"sh", "-c", `(sleep 0.4; printf 'version=1\ncluster.id=c1\nnode.id=3001\n' > "$0".new && mv "$0".new "$0") &`, filepath.Join(dir, "meta.properties")}
 	e := &Executor{m: config.Migration{Nodes: []config.Node{n}}, nodes: map[int32]remote.Node{n.ID: cutOff{remote.NewLocal()}}}
-	if _, err := e.format(t.Context(), Task{ClusterID: "c1", Action: plan.Action{ID: "format-3001", Kind: plan.FormatDirs, Node: &n.ID, Argv: argv}}); err != nil {
+	if _, err := e.Do(t.Context(), Task{ClusterID: "c1", Action: plan.Action{ID: "format-3001", Kind: plan.FormatDirs, Node: &n.ID, Argv: argv}}); err != nil {
 		t.Error(err)
 	}
 }
@@ -131,7 +131,7 @@ func TestALinkCutAsTheEndOfALogIsRead(t *testing.T) {
 				t.Fatal(err)
 			}
 			way.left = 3
-			res, err := e.stop(t.Context(), Task{Cursors: begun, Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
+			res, err := e.Do(t.Context(), Task{Cursors: begun, Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
 			if err != nil || res.Unclean != tt.unclean || way.left >= 0 {
 				t.Errorf("unclean %v, %q, %v; want unclean %v", res.Unclean, res.Detail, err, tt.unclean)
 			}
@@ -198,7 +198,7 @@ func TestALinkCutWhileAFileIsWritten(t *testing.T) {
 		way := &torn{Node: remote.NewLocal(), left: 2, after: after}
 		e := &Executor{m: config.Migration{Nodes: []config.Node{n}}, blobs: blobs, nodes: map[int32]remote.Node{n.ID: way}}
 		task := Task{Action: plan.Action{ID: "write-7", Kind: plan.Write, Node: &n.ID, Path: path, Before: remote.Sum([]byte("a=1\n")), After: remote.Sum(want)}}
-		if _, err := e.write(t.Context(), task); err != nil {
+		if _, err := e.Do(t.Context(), task); err != nil {
 			t.Errorf("replaced before the cut %v: %v", after, err)
 		}
 		if got, err := os.ReadFile(path); err != nil || string(got) != string(want) {
@@ -238,7 +238,7 @@ func TestAControllerWithoutReadableLogsStopsCleanly(t *testing.T) {
 		m := config.Migration{Nodes: []config.Node{n}}
 		m.Gates.StepTimeout = 10 * time.Second
 		e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: remote.NewLocal()}}
-		res, err := e.stop(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
+		res, err := e.Do(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
 		if err != nil || res.Unclean != unclean {
 			t.Errorf("%s: unclean %v, %q, %v; want unclean %v", role, res.Unclean, res.Detail, err, unclean)
 		}

@@ -4,13 +4,37 @@ import (
 	"context"
 	"fmt"
 
+	"migrator/internal/config"
 	"migrator/internal/phases/plan"
+	"migrator/internal/remote"
 )
 
 type (
 	performFunc func(*Executor, context.Context, Task) (Result, error)
 	probeFunc   func(*Executor, context.Context, Task) (Probed, string, error)
 )
+
+// onNode adapts an effect that needs the action's node and the connection to it.
+func onNode(perform func(*Executor, context.Context, Task, config.Node, remote.Node) (Result, error)) performFunc {
+	return func(e *Executor, ctx context.Context, t Task) (Result, error) {
+		n, node, err := e.node(t)
+		if err != nil {
+			return Result{}, err
+		}
+		return perform(e, ctx, t, n, node)
+	}
+}
+
+// probeOnNode is onNode for a probe.
+func probeOnNode(probe func(*Executor, context.Context, Task, config.Node, remote.Node) (Probed, string, error)) probeFunc {
+	return func(e *Executor, ctx context.Context, t Task) (Probed, string, error) {
+		n, node, err := e.node(t)
+		if err != nil {
+			return ProbedUnknown, "", err
+		}
+		return probe(e, ctx, t, n, node)
+	}
+}
 
 // notDone is the probe of an action that is performed again without a look at the cluster.
 func notDone(why string) probeFunc {
@@ -24,18 +48,18 @@ var effects = map[plan.ActionKind]struct {
 	perform performFunc
 	probe   probeFunc
 }{
-	plan.Stop:         {(*Executor).stop, notDone("without a permit, the action only finds out how far the stop has come")},
-	plan.Start:        {(*Executor).start, (*Executor).probeStart},
-	plan.Write:        {(*Executor).write, (*Executor).probeWrite},
-	plan.FormatDirs:   {(*Executor).format, (*Executor).probeFormatting},
+	plan.Stop:         {onNode((*Executor).stop), notDone("without a permit, the action only finds out how far the stop has come")},
+	plan.Start:        {onNode((*Executor).start), probeOnNode((*Executor).probeStart)},
+	plan.Write:        {onNode((*Executor).write), probeOnNode((*Executor).probeWrite)},
+	plan.FormatDirs:   {onNode((*Executor).format), probeOnNode((*Executor).probeFormatting)},
 	plan.RevertZnodes: {(*Executor).revertZnodesPersistently, (*Executor).probeZnodes},
 	plan.RunDrill:     {(*Executor).drill, notDone("the service stopped during the drill: the node is started again, and the drill is repeated when its gates pass")},
 
-	plan.CreateMeta:       {(*Executor).writeMeta, repeatable},
-	plan.ConvertMeta:      {(*Executor).writeMeta, repeatable},
-	plan.Archive:          {(*Executor).archive, repeatable},
-	plan.Enable:           {(*Executor).enable, repeatable},
-	plan.Disable:          {(*Executor).disable, repeatable},
+	plan.CreateMeta:       {onNode((*Executor).writeMeta), repeatable},
+	plan.ConvertMeta:      {onNode((*Executor).writeMeta), repeatable},
+	plan.Archive:          {onNode((*Executor).archive), repeatable},
+	plan.Enable:           {onNode((*Executor).enable), repeatable},
+	plan.Disable:          {onNode((*Executor).disable), repeatable},
 	plan.Unregister:       {(*Executor).unregister, repeatable},
 	plan.CreateTopic:      {(*Executor).createTopic, repeatable},
 	plan.DeleteTopic:      {(*Executor).deleteTopic, repeatable},
@@ -57,7 +81,7 @@ var effects = map[plan.ActionKind]struct {
 	plan.BeforeNode:       {(*Executor).hook, repeatable},
 	plan.AfterNode:        {(*Executor).hook, repeatable},
 	plan.FindSoftware:     {(*Executor).findSoftware, repeatable},
-	plan.Install:          {(*Executor).install, repeatable},
+	plan.Install:          {onNode((*Executor).install), repeatable},
 	plan.ValidateFeatures: {(*Executor).validateFeatures, repeatable},
 	plan.RaiseFeature:     {(*Executor).raiseFeature, repeatable},
 	plan.SaveLogLevels:    {(*Executor).saveLogLevels, repeatable},

@@ -17,15 +17,11 @@ func (e *Executor) hook(ctx context.Context, t Task) (Result, error) {
 	limited, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
 	res, err := e.local(t.HookEnv).Run(limited, t.Action.Argv)
-	var running *remote.StillRunningError
-	switch {
-	case errors.As(err, &running):
+	switch err = nodectl.CheckExit(t.Action.Argv, res, err); {
+	case errors.As(err, new(*remote.StillRunningError)):
 		return Result{}, fmt.Errorf("the hook %s did not finish within %s and was left running; %s runs it again: %w", t.Action.ID, e.m.Gates.StepTimeout, cmdline.For(e.m.Name, "migrator retry").Code(), err)
 	case err != nil:
 		return Result{}, fmt.Errorf("the hook %s: %w", t.Action.ID, err)
-	case res.Exit != 0:
-		return Result{}, fmt.Errorf("the hook %s: %s exited with code %d: %s", t.Action.ID, t.Action.Argv[0], res.Exit, nodectl.Output(res))
-	default:
-		return Result{Detail: "exited 0: " + nodectl.Output(res)}, nil
 	}
+	return Result{Detail: "exited 0: " + nodectl.Output(res)}, nil
 }

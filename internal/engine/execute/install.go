@@ -20,11 +20,7 @@ import (
 // install installs a Kafka version and then restores the node's properties file. Packages ship
 // their own file, and the file is often under the symlink that is replaced. It is restored after a
 // failure too, because the node is then started with whichever version is present.
-func (e *Executor) install(ctx context.Context, t Task) (Result, error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return Result{}, err
-	}
+func (e *Executor) install(ctx context.Context, t Task, n config.Node, node remote.Node) (Result, error) {
 	limited, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
 	if err := requireStopped(limited, t, n, node); err != nil {

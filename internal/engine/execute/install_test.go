@@ -89,7 +89,7 @@ func TestStop_OnlyKafka4ControllerMayOmitShutdownMessage(t *testing.T) {
 		n.Role, n.Logs.Files, n.Commands.Running = tt.role, []string{n.Properties}, []string{"test", "-e", dir + "/new"}
 		stop := Task{Permit: granted(), Action: plan.Action{Kind: plan.Stop, Node: &n.ID, Argv: []string{"rm", "-r", dir + "/new"}}}
 		stop.Snapshot.API = map[int32]facts.Fact[facts.API]{1: facts.Known(facts.API{Series: tt.series}, "", time.Now())}
-		if res, err := e.stop(t.Context(), stop); err != nil || res.Unclean != tt.unclean {
+		if res, err := e.Do(t.Context(), stop); err != nil || res.Unclean != tt.unclean {
 			t.Errorf("%s of %s: %+v, %v", tt.role, tt.series, res, err)
 		}
 	}

@@ -16,11 +16,7 @@ import (
 
 // writeMeta leaves version 0 of meta.properties in a log directory. A KRaft broker accepts it,
 // whereas a broker in ZooKeeper mode rejects the version 1 of kafka-storage.sh (KAFKA-20762).
-func (e *Executor) writeMeta(ctx context.Context, t Task) (res Result, err error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return Result{}, err
-	}
+func (e *Executor) writeMeta(ctx context.Context, t Task, n config.Node, node remote.Node) (res Result, err error) {
 	err = nodectl.Persist(ctx, func() (err error) { res.Detail, err = writeMetaOn(ctx, node, t); return err })
 	if err != nil {
 		return Result{}, fmt.Errorf("%s of %s: %w", t.Action.Path, nodectl.Label(n), err)

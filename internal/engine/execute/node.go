@@ -23,11 +23,7 @@ const formatLimit = 20 * time.Second
 // stop gives the stop command and waits until the process is gone. Never
 // SIGKILL: a stop that takes longer than the step's limit ends as an error,
 // and the node may still be stopping.
-func (e *Executor) stop(ctx context.Context, t Task) (res Result, err error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return Result{}, err
-	}
+func (e *Executor) stop(ctx context.Context, t Task, n config.Node, node remote.Node) (res Result, err error) {
 	if t.Diagnose {
 		logged := newestError(ctx, t, n, node)
 		defer func() { res.Logged = logged }()
@@ -108,11 +104,7 @@ func failedSinceGates(t Task, n config.Node) bool {
 
 // write puts the approved content in place of exactly the file the plan was
 // made from. A file that already has the content is left alone.
-func (e *Executor) write(ctx context.Context, t Task) (Result, error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return Result{}, err
-	}
+func (e *Executor) write(ctx context.Context, t Task, n config.Node, node remote.Node) (Result, error) {
 	data, err := e.blobs.Get(t.Action.After)
 	if err != nil {
 		return Result{}, fmt.Errorf("content for %s on %s: %w", t.Action.Path, nodectl.Label(n), err)
@@ -123,10 +115,7 @@ func (e *Executor) write(ctx context.Context, t Task) (Result, error) {
 	if err := e.checkOwnership(ctx, t, n, node); err != nil {
 		return Result{}, err
 	}
-	expect := remote.Expect{SHA256: t.Action.Before}
-	if t.Action.Before == "" {
-		expect = remote.Expect{Absent: true}
-	}
+	expect := remote.Expect{Absent: t.Action.Before == "", SHA256: t.Action.Before}
 	inPlace, err := replaceFile(ctx, node, t.Action.Path, data, remote.WriteOptions{Expect: expect, Confirm: t.requireLock})
 	switch {
 	case inPlace:
@@ -152,11 +141,7 @@ func replaceFile(ctx context.Context, node remote.Node, path string, data []byte
 // format gives a controller's folders the cluster's id and the brokers'
 // metadata version. A folder that is already so formatted is left alone; one
 // of another cluster or node is refused: it is never formatted over.
-func (e *Executor) format(ctx context.Context, t Task) (Result, error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return Result{}, err
-	}
+func (e *Executor) format(ctx context.Context, t Task, n config.Node, node remote.Node) (Result, error) {
 	res, err := e.formatted(ctx, t, n, node)
 	if err != nil {
 		return Result{}, err
@@ -165,7 +150,7 @@ func (e *Executor) format(ctx context.Context, t Task) (Result, error) {
 }
 
 func (e *Executor) formatted(ctx context.Context, t Task, n config.Node, node remote.Node) (Result, error) {
-	found, how, err := e.probeFormat(ctx, t)
+	found, how, err := e.probeFormat(ctx, t, n, node)
 	if err != nil {
 		return Result{}, err
 	}
@@ -177,9 +162,9 @@ func (e *Executor) formatted(ctx context.Context, t Task, n config.Node, node re
 	if lost {
 		look = e.probeFormatting // where it was begun it goes on
 	}
-	if found, how, err = look(ctx, t); lost && err == nil && found == ProbedNotDone {
+	if found, how, err = look(ctx, t, n, node); lost && err == nil && found == ProbedNotDone {
 		_, failed = nodectl.Send(ctx, nodectl.Persist, node, n, t.Action) // it was never begun
-		found, how, err = e.probeFormatting(ctx, t)
+		found, how, err = e.probeFormatting(ctx, t, n, node)
 	}
 	switch {
 	case err != nil:
@@ -197,10 +182,10 @@ func (e *Executor) formatted(ctx context.Context, t Task, n config.Node, node re
 
 // probeFormatting: a format command begun before the service was killed, or its
 // connection was lost, may still be running, so "not formatted" counts only when it lasts.
-func (e *Executor) probeFormatting(ctx context.Context, t Task) (Probed, string, error) {
+func (e *Executor) probeFormatting(ctx context.Context, t Task, n config.Node, node remote.Node) (Probed, string, error) {
 	var how string
 	for range sleep.PollFor(ctx, nodectl.PollInterval, formatLimit) {
-		found, text, err := e.probeFormat(ctx, t)
+		found, text, err := e.probeFormat(ctx, t, n, node)
 		if err != nil || found == ProbedDone {
 			return found, text, err
 		}
@@ -213,11 +198,7 @@ func (e *Executor) probeFormatting(ctx context.Context, t Task) (Probed, string,
 }
 
 // start gives the start command and waits until the process exists.
-func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return Result{}, err
-	}
+func (e *Executor) start(ctx context.Context, t Task, n config.Node, node remote.Node) (Result, error) {
 	if err := e.setOwnership(ctx, t, n, node); err != nil {
 		return Result{}, err
 	}
@@ -251,29 +232,9 @@ func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
 	return Result{Detail: "started"}, nil
 }
 
-func (e *Executor) probeRunning(ctx context.Context, t Task, want bool) (Probed, string, error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return ProbedUnknown, "", err
-	}
-	running, err := nodectl.IsRunning(ctx, n, node)
-	if err != nil {
-		return ProbedUnknown, "", err
-	}
-	how := fmt.Sprintf("the `running` command reports %v", running)
-	if running == want {
-		return ProbedDone, how, nil
-	}
-	return ProbedNotDone, how, nil
-}
-
 // probeStart: a start command begun before the service was killed may still
 // bring the process up, so "not running" counts only when it lasts.
-func (e *Executor) probeStart(ctx context.Context, t Task) (Probed, string, error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return ProbedUnknown, "", err
-	}
+func (e *Executor) probeStart(ctx context.Context, t Task, n config.Node, node remote.Node) (Probed, string, error) {
 	limited, cancel := context.WithTimeout(ctx, nodectl.DoubtLimit)
 	defer cancel()
 	if err := nodectl.Await(limited, n, node, true, nodectl.DoubtLimit); err == nil {
@@ -282,14 +243,17 @@ func (e *Executor) probeStart(ctx context.Context, t Task) (Probed, string, erro
 	if ctx.Err() != nil {
 		return ProbedUnknown, "", ctx.Err()
 	}
-	return e.probeRunning(ctx, t, true)
+	running, err := nodectl.IsRunning(ctx, n, node)
+	switch {
+	case err != nil:
+		return ProbedUnknown, "", err
+	case running:
+		return ProbedDone, "the `running` command reports true", nil
+	}
+	return ProbedNotDone, "the `running` command reports false", nil
 }
 
-func (e *Executor) probeWrite(ctx context.Context, t Task) (Probed, string, error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return ProbedUnknown, "", err
-	}
+func (e *Executor) probeWrite(ctx context.Context, t Task, n config.Node, node remote.Node) (Probed, string, error) {
 	if n.Deliver != nil {
 		return ProbedNotDone, "the file does not show whether it was delivered; both are safe to repeat", nil
 	}
@@ -312,13 +276,9 @@ func (e *Executor) probeWrite(ctx context.Context, t Task) (Probed, string, erro
 	return ProbedNotDone, "the file has different content", nil
 }
 
-func (e *Executor) probeFormat(ctx context.Context, t Task) (Probed, string, error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return ProbedUnknown, "", err
-	}
+func (e *Executor) probeFormat(ctx context.Context, t Task, n config.Node, node remote.Node) (Probed, string, error) {
 	var metas []noderead.Meta
-	err = nodectl.Persist(ctx, func() (err error) {
+	err := nodectl.Persist(ctx, func() (err error) {
 		limited, cancel := context.WithTimeout(ctx, nodectl.QueryLimit)
 		defer cancel()
 		metas, err = noderead.MetaProperties(limited, node, n.LogDirs)

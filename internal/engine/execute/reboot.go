@@ -17,11 +17,7 @@ import (
 // enable makes a controller start at boot, so that reboots do not cost the quorum its majority. It
 // skips a controller that is already enabled, so an operator can do this manually if migrator lacks
 // the permission.
-func (e *Executor) enable(ctx context.Context, t Task) (Result, error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return Result{}, err
-	}
+func (e *Executor) enable(ctx context.Context, t Task, n config.Node, node remote.Node) (Result, error) {
 	m, ok := n.Manager()
 	if !ok || !slices.Equal(t.Action.Argv, m.Enable()) {
 		return Result{Detail: "enabled"}, nodectl.Persist(ctx, func() error { return nodectl.Run(ctx, node, n, "enable", t.Action.Argv) })
@@ -63,17 +59,13 @@ const notDisabled = "not disabled: its service manager may try to start it at bo
 // disable prevents a controller from starting again. A failure of the service manager's standard
 // command does not block the revert, because the controller cannot start once its log directory is
 // archived.
-func (e *Executor) disable(ctx context.Context, t Task) (Result, error) {
-	n, node, err := e.node(t)
-	if err != nil {
-		return Result{}, err
-	}
+func (e *Executor) disable(ctx context.Context, t Task, n config.Node, node remote.Node) (Result, error) {
 	if _, stopped := noderead.UnitsOf(t.Action.Argv); len(stopped) > 0 { // disable --now
 		if err := nodectl.Persist(ctx, func() error { return nodectl.RequireIndependent(ctx, e.m, node, n, t.Action.Argv, nodectl.ForStop) }); err != nil {
 			return Result{Detail: notDisabled + err.Error()}, ctx.Err()
 		}
 	}
-	err = nodectl.Persist(ctx, func() error { return nodectl.Run(ctx, node, n, "disable", t.Action.Argv) })
+	err := nodectl.Persist(ctx, func() error { return nodectl.Run(ctx, node, n, "disable", t.Action.Argv) })
 	if m, ok := n.Manager(); err != nil && ok && slices.Equal(t.Action.Argv, m.Disable()) && !errors.Is(err, context.Canceled) {
 		return Result{Detail: notDisabled + err.Error()}, nil
 	}

@@ -46,7 +46,7 @@ func TestStart_WaitsForOldSessionToExpire(t *testing.T) {
 	}
 	do := task(plan.Start, "start")
 	do.Step.Mode, do.Report = cluster.ZK, report
-	if _, err := e.start(t.Context(), do); err != nil || !slices.Contains(h.heard, "start") {
+	if _, err := e.Do(t.Context(), do); err != nil || !slices.Contains(h.heard, "start") {
 		t.Errorf("got error %v and commands %v, want a successful start", err, h.heard)
 	}
 	if len(reports) != 2 || reports[1] != "" {

@@ -156,8 +156,8 @@ func TestRevert_ChecksDependenciesBeforeItsFirstStop(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	disable := plan.Action{Node: step.Actions[1].Node, Argv: strings.Fields("systemctl disable --now own.service")}
-	if _, err := e.disable(t.Context(), Task{Action: disable}); err != nil || len(e.nodes[1].(systemdHost).heard) > 0 {
+	disable := plan.Action{Kind: plan.Disable, Node: step.Actions[1].Node, Argv: strings.Fields("systemctl disable --now own.service")}
+	if _, err := e.Do(t.Context(), Task{Action: disable}); err != nil || len(e.nodes[1].(systemdHost).heard) > 0 {
 		t.Errorf("disable --now must be skipped without an error: %v", err)
 	}
 }

@@ -78,9 +78,7 @@ func (e *Executor) stopZooKeeper(ctx context.Context, t Task) (Result, error) {
 			return nodectl.Disrupt(ctx, t.Permit, func() (err error) { res, err = zkHost.Run(ctx, a.Argv); return err })
 		})
 	}
-	if err == nil && res.Exit != 0 {
-		err = fmt.Errorf("%s exited with code %d: %s", a.Argv[0], res.Exit, nodectl.Output(res))
-	}
+	err = nodectl.CheckExit(a.Argv, res, err)
 	if err != nil && !e.isZooKeeperDown(ctx, a.Server) { // Kafka's stop script fails if the server is already down
 		return Result{}, fmt.Errorf("stop ZooKeeper at %s: %w", a.Server, err)
 	}

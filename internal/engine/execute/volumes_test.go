@@ -61,7 +61,7 @@ func TestStop_IsRefusedForChangedVolumesOnlyInAPlannedRestart(t *testing.T) {
 		e := &Executor{m: config.Migration{Nodes: []config.Node{n}, Gates: config.Gates{StepTimeout: time.Minute}}, nodes: map[int32]remote.Node{1: remote.NewLocal()}}
 		task := Task{Permit: granted(), Restore: tt.restore, Action: plan.Action{Kind: plan.Stop, Node: &n.ID, Argv: []string{"touch", dir + "/stopped"}}}
 		task.Step.Actions = []plan.Action{task.Action, {Kind: tt.next, Node: &n.ID}}
-		_, err := e.stop(t.Context(), task)
+		_, err := e.Do(t.Context(), task)
 		if _, absent := os.Stat(dir + "/stopped"); errors.Is(err, nodectl.ErrNotBegun) != tt.refused || (absent != nil) != tt.refused {
 			t.Errorf("%s: %v, %v", name, err, absent)
 		}

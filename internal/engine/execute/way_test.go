@@ -108,18 +108,18 @@ func TestALinkThatBreaksWhileNobodyLeadsIsWaitedFor(t *testing.T) {
 	hangs := fmt.Errorf("run: %w", context.DeadlineExceeded)
 	for name, do := range map[string]func(context.Context, *Executor) error{
 		"archive": func(ctx context.Context, e *Executor) error {
-			_, err := e.archive(ctx, task(plan.Archive, "mv"))
+			_, err := e.Do(ctx, task(plan.Archive, "mv"))
 			return err
 		},
 		"disable": func(ctx context.Context, e *Executor) error {
-			_, err := e.disable(ctx, task(plan.Disable, "disable"))
+			_, err := e.Do(ctx, task(plan.Disable, "disable"))
 			return err
 		},
 		"znodes": func(ctx context.Context, e *Executor) error { return e.noneRuns(ctx) },
 		"stop": func(ctx context.Context, e *Executor) error {
 			protective := task(plan.Stop, "stop", "isr-full")
 			protective.Restore = true
-			_, err := e.stop(ctx, protective)
+			_, err := e.Do(ctx, protective)
 			return err
 		},
 	} {
@@ -152,7 +152,7 @@ func TestAStopThatCannotBeGivenIsLeftToItsGates(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				begun, do := time.Now(), task(plan.Stop, "stop", "isr-full")
 				do.Restore = tt.must
-				res, err := tt.h.on().stop(t.Context(), do)
+				res, err := tt.h.on().Do(t.Context(), do)
 				if errors.Is(err, nodectl.ErrNotBegun) != (tt.want == nil) || err != nil != (tt.want == nil) || res.Unclean {
 					t.Errorf("%+v, %v", res, err)
 				}
@@ -174,7 +174,7 @@ func TestALogThatCannotBeMarkedAtOnceIsHeardAllTheSame(t *testing.T) {
 		h := &host{runs: true, noTails: 1}
 		protective := task(plan.Stop, "stop", "isr-full")
 		protective.Restore = true
-		if res, err := h.on().stop(t.Context(), protective); err != nil || res.Unclean {
+		if res, err := h.on().Do(t.Context(), protective); err != nil || res.Unclean {
 			t.Errorf("%+v, %v; want a clean stop", res, err)
 		}
 	})

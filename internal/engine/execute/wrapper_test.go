@@ -68,7 +68,7 @@ func TestAContainerThatRestartsUnderAWrite(t *testing.T) {
 		n := config.Node{Node: cluster.Node{ID: 7, Role: cluster.Broker}, Properties: path}
 		e := &Executor{m: config.Migration{Nodes: []config.Node{n}}, blobs: blobsOf{remote.Sum(want): want}, nodes: map[int32]remote.Node{n.ID: node}}
 		do := Task{Action: plan.Action{ID: "write-7", Kind: plan.Write, Node: &n.ID, Path: path, Before: remote.Sum([]byte("a=1\n")), After: remote.Sum(want)}}
-		if _, err := e.write(t.Context(), do); err != nil {
+		if _, err := e.Do(t.Context(), do); err != nil {
 			t.Errorf("after %d commands: %v", through, err)
 		}
 		if got, err := os.ReadFile(path); err != nil || string(got) != string(want) {

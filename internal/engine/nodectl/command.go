@@ -20,15 +20,21 @@ import (
 // Run runs one of the node's commands and makes a failure readable.
 func Run(ctx context.Context, node remote.Node, n config.Node, what string, argv []string) error {
 	res, err := node.Run(ctx, argv)
-	switch {
-	case err != nil:
+	if err == nil && res.Exit == remote.Killed {
+		err = fmt.Errorf("%s was killed because its container exited: %w", argv[0], remote.ErrLost)
+	}
+	if err = CheckExit(argv, res, err); err != nil {
 		return fmt.Errorf("%s %s: %w", what, Label(n), err)
-	case res.Exit == remote.Killed:
-		return fmt.Errorf("%s %s: %s was killed because its container exited: %w", what, Label(n), argv[0], remote.ErrLost)
-	case res.Exit != 0:
-		return exitError{fmt.Errorf("%s %s: %s exited with code %d: %s", what, Label(n), argv[0], res.Exit, Output(res))}
 	}
 	return nil
+}
+
+// CheckExit returns err, or else an error with the command's output if its exit code is not 0.
+func CheckExit(argv []string, res remote.Result, err error) error {
+	if err == nil && res.Exit != 0 {
+		return exitError{fmt.Errorf("%s exited with code %d: %s", argv[0], res.Exit, Output(res))}
+	}
+	return err
 }
 
 // exitError is a command that ran and reported a failure. It may have had its effect nevertheless.
@@ -42,14 +48,18 @@ func Send(ctx context.Context, try Tries, node remote.Node, n config.Node, a pla
 	if a.Kind.Disruptive() || a.Kind == plan.Start {
 		return false, fmt.Errorf("%s %s: %w: the command needs a permit", a.Kind, Label(n), ErrNotBegun)
 	}
-	err = try(ctx, func() error {
-		err := Run(ctx, node, n, string(a.Kind), a.Argv)
-		if lost = errors.Is(err, remote.ErrLost); lost {
-			return nil
-		}
-		return err
-	})
+	err = try(ctx, func() (err error) { lost, err = runOrLose(ctx, node, n, a); return err })
 	return lost, err
+}
+
+// runOrLose runs an action's command. A lost connection is not an error, so that no retry repeats
+// a command that may have arrived.
+func runOrLose(ctx context.Context, node remote.Node, n config.Node, a plan.Action) (lost bool, err error) {
+	err = Run(ctx, node, n, string(a.Kind), a.Argv)
+	if errors.Is(err, remote.ErrLost) {
+		return true, nil
+	}
+	return false, err
 }
 
 // AwaitStart waits for what a start command was given for, at most StartLimit

@@ -2,7 +2,6 @@ package nodectl
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"migrator/internal/config"
@@ -24,13 +23,7 @@ func Disrupt(ctx context.Context, p *permit.Permit, effect func() error) error {
 // may have arrived. The caller must not send it again under the same permit.
 func SendStop(ctx context.Context, p *permit.Permit, try Tries, node remote.Node, n config.Node, a plan.Action) (lost bool, err error) {
 	err = try(ctx, func() error {
-		return Disrupt(ctx, p, func() error {
-			err := Run(ctx, node, n, string(a.Kind), a.Argv)
-			if lost = errors.Is(err, remote.ErrLost); lost {
-				return nil
-			}
-			return err
-		})
+		return Disrupt(ctx, p, func() (err error) { lost, err = runOrLose(ctx, node, n, a); return err })
 	})
 	return lost, err
 }

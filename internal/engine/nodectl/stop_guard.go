@@ -42,13 +42,16 @@ func requireFormatted(ctx context.Context, m config.Migration, node remote.Node,
 	if emptied {
 		return fmt.Errorf("%w: %s could not be started again, because a log directory has no meta.properties: check its volumes and its log_dirs", ErrNotBegun, Label(n))
 	}
-	if err == nil || isWaived(m, uninspectedFiles) {
-		return nil
-	}
-	if running, unknown := IsRunning(ctx, n, node); unknown == nil && !running { // the stop takes nothing away
+	if err == nil || isWaived(m, uninspectedFiles) || isStopped(ctx, n, node) {
 		return nil
 	}
 	return fmt.Errorf("%w: cannot check that %s would start again: %w. Let migrator read its log directories, or check them manually and waive %s in migrations.yaml", ErrNotBegun, Label(n), err, uninspectedFiles)
+}
+
+// isStopped reports that a node is known to be down, so that a stop takes nothing away.
+func isStopped(ctx context.Context, n config.Node, node remote.Node) bool {
+	running, err := IsRunning(ctx, n, node)
+	return err == nil && !running
 }
 
 func isWaived(m config.Migration, code string) bool {
@@ -65,10 +68,7 @@ func RequireAdmissible(ctx context.Context, m config.Migration, node remote.Node
 		return nil
 	}
 	err := pod.CheckSuccessor(ctx)
-	if err == nil {
-		return nil
-	}
-	if running, unknown := IsRunning(ctx, n, node); unknown == nil && !running { // the stop takes nothing away
+	if err == nil || isStopped(ctx, n, node) {
 		return nil
 	}
 	return fmt.Errorf("%w: %s may not start again: %w. Remove that cause, or waive %s in migrations.yaml if it affects only migrator's user", ErrNotBegun, Label(n), err, rejectedPod)

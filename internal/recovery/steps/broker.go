@@ -55,10 +55,7 @@ func (q *Runner) restartWithFile(ctx context.Context, m member, step recovery.St
 	if err != nil {
 		return err
 	}
-	return q.retryUntil(ctx, func() error {
-		if err := m.checkRunning(ctx); err != nil {
-			return err
-		}
+	return q.retryWhileRunning(ctx, []member{m}, func() error {
 		metadata, alive, err := probePeers(ctx, brokers, m.ID)
 		if err != nil || !alive[m.ID] {
 			return cmp.Or(err, fmt.Errorf("%s is not serving requests yet", m.Name()))
@@ -105,7 +102,7 @@ func (q *Runner) restartChecks(brokers *kafkaread.Brokers, m member) stopChecks 
 		if m.Role == cluster.Controller {
 			checkQuorum = q.checkRollingRestart(m.ID, sent)
 		}
-		checkISR := func(ctx context.Context) error { return checkSafeToStop(ctx, brokers, m) }
+		checkISR := ifRunning(m, func(ctx context.Context) error { return checkSafeToStop(ctx, brokers, m) })
 		if sent { // the stop in progress may itself fail gates.command, or leave no leader to list the topics
 			return []check{checkQuorum, checkISR}
 		}
@@ -126,9 +123,6 @@ func ifRunning(m member, c check) check {
 
 // checkSafeToStop verifies that the partitions of a broker stay available without it.
 func checkSafeToStop(ctx context.Context, brokers *kafkaread.Brokers, m member) error {
-	if running, err := nodectl.IsRunning(ctx, m.Node, m.disk); err != nil || !running {
-		return err
-	}
 	metadata, alive, err := probePeers(ctx, brokers, m.ID)
 	if err != nil {
 		return err

@@ -80,11 +80,12 @@ func (q *Runner) stopForked(ctx context.Context, m member) error {
 		}
 		return ifRunning(m, q.checkTopicsVisible(brokers))(ctx)
 	}
+	safeToStop := ifRunning(m, func(ctx context.Context) error { return checkSafeToStop(ctx, brokers, m) })
 	checkISR := func(ctx context.Context) error {
 		if forked {
 			return nil
 		}
-		return checkSafeToStop(ctx, brokers, m)
+		return safeToStop(ctx)
 	}
 	return q.stop(ctx, m, func(bool) []check {
 		return []check{inspect, ifRunning(m, q.checkGateCommand(m.ID)), q.checkLeader, checkISR}
@@ -151,10 +152,7 @@ func (q *Runner) startUnfenced(ctx context.Context, m member) error {
 	if err := q.start(ctx, m); err != nil {
 		return err
 	}
-	return q.retryUntil(ctx, func() error {
-		if err := m.checkRunning(ctx); err != nil {
-			return err
-		}
+	return q.retryWhileRunning(ctx, []member{m}, func() error {
 		if _, fenced, err := q.fenced(ctx, m.ID); err != nil || fenced {
 			return cmp.Or(err, fmt.Errorf("%s is still fenced", m.Name()))
 		}

@@ -63,13 +63,7 @@ func (q *Runner) notePassed(name string) {
 // disrupt waits until the checks pass, and then performs the effect once.
 func (q *Runner) disrupt(ctx context.Context, checks []check, effect func() error) error {
 	var result error
-	err := q.retryUntil(ctx, func() error {
-		p, err := q.grant(ctx, checks)
-		if err != nil {
-			return err
-		}
-		return nodectl.Disrupt(ctx, p, func() error { result = effect(); return nil })
-	})
+	err := q.disruptUntilDone(ctx, checks, func() error { result = effect(); return nil })
 	return cmp.Or(err, result)
 }
 

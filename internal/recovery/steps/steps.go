@@ -195,6 +195,18 @@ func (m member) checkRunning(ctx context.Context) error {
 	return recovery.Refuse("%s exited after it was started: check its server log on %s %s", m.Name(), m.Host, strings.Join(m.Logs.Files, " "))
 }
 
+// retryWhileRunning is retryUntil for nodes that have just been started. It ends if one has exited.
+func (q *Runner) retryWhileRunning(ctx context.Context, members []member, try func() error) error {
+	return q.retryUntil(ctx, func() error {
+		for _, m := range members {
+			if err := m.checkRunning(ctx); err != nil {
+				return err
+			}
+		}
+		return try()
+	})
+}
+
 // retryUntil calls try until it succeeds or returns a refusal. It reports the last error
 // periodically.
 func (q *Runner) retryUntil(ctx context.Context, try func() error) error {
@@ -253,12 +265,7 @@ func (q *Runner) awaitVoters(ctx context.Context, ids []int32) error {
 		}
 		members = append(members, m)
 	}
-	return q.retryUntil(ctx, func() error {
-		for _, m := range members {
-			if err := m.checkRunning(ctx); err != nil {
-				return err
-			}
-		}
+	return q.retryWhileRunning(ctx, members, func() error {
 		o, leader, err := q.findLeader(ctx)
 		if err != nil {
 			return err
