@@ -10,8 +10,8 @@ import (
 )
 
 // groups are the directories of internal/. Each may import only those before it.
-var groups = []string{"base", "kafka", "zkread", "configgen", "config", "remote", "phases", "revert", "quorum", "datadir", "history", "engine",
-	"preflight", "recovery", "server", "rehearse"}
+var groups = []string{"base", "kafka", "zkread", "configgen", "config", "remote", "phases", "revert", "quorum", "datadir", "history",
+	"engine", "preflight", "recovery", "server", "rehearse"}
 
 func groupOf(pkg string) (name string, ok bool) {
 	below, ok := strings.CutPrefix(strings.TrimPrefix(pkg, module), "internal/")

@@ -39,7 +39,7 @@ func TestAStopOfANodeThatSomebodyStoppedBefore(t *testing.T) {
 			m := config.Migration{Nodes: []config.Node{n}}
 			m.Gates.StepTimeout = 10 * time.Second
 			e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: node}}
-			res, err := e.Do(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
+			res, err := e.Do(t.Context(), Task{Permit: granted(), Action: stopOf(n)})
 			if err != nil || res.Unclean != tt.unclean {
 				t.Errorf("unclean %v, %q, %v; want unclean %v", res.Unclean, res.Detail, err, tt.unclean)
 			}
@@ -68,10 +68,11 @@ func TestALinkCutWhileANodeStopsOrStarts(t *testing.T) {
 	m := config.Migration{Nodes: []config.Node{n}}
 	m.Gates.StepTimeout = 10 * time.Second
 	e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: cutOff{remote.NewLocal()}}}
-	if _, err := e.Do(t.Context(), Task{Start: gates.StartPermit{Trusted: true}, Action: plan.Action{ID: "start-7", Kind: plan.Start, Node: &n.ID, Argv: n.Commands.Start}}); err != nil {
+	start := plan.Action{ID: "start-7", Kind: plan.Start, Node: &n.ID, Argv: n.Commands.Start}
+	if _, err := e.Do(t.Context(), Task{Start: gates.StartPermit{Trusted: true}, Action: start}); err != nil {
 		t.Errorf("start: %v", err)
 	}
-	if _, err := e.Do(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}}); err != nil {
+	if _, err := e.Do(t.Context(), Task{Permit: granted(), Action: stopOf(n)}); err != nil {
 		t.Errorf("stop: %v", err)
 	}
 }
@@ -83,7 +84,8 @@ func TestALinkCutWhileAFolderIsFormatted(t *testing.T) {
 	n := config.Node{Node: cluster.Node{ID: 3001, Role: cluster.Controller}, LogDirs: []string{dir}}
 	argv := []string{"sh", "-c", `(sleep 0.4; printf 'version=1\ncluster.id=c1\nnode.id=3001\n' > "$0".new && mv "$0".new "$0") &`, filepath.Join(dir, "meta.properties")}
 	e := &Executor{m: config.Migration{Nodes: []config.Node{n}}, nodes: map[int32]remote.Node{n.ID: cutOff{remote.NewLocal()}}}
-	if _, err := e.Do(t.Context(), Task{ClusterID: "c1", Action: plan.Action{ID: "format-3001", Kind: plan.FormatDirs, Node: &n.ID, Argv: argv}}); err != nil {
+	format := plan.Action{ID: "format-3001", Kind: plan.FormatDirs, Node: &n.ID, Argv: argv}
+	if _, err := e.Do(t.Context(), Task{ClusterID: "c1", Action: format}); err != nil {
 		t.Error(err)
 	}
 }
@@ -131,7 +133,7 @@ func TestALinkCutAsTheEndOfALogIsRead(t *testing.T) {
 				t.Fatal(err)
 			}
 			way.left = 3
-			res, err := e.Do(t.Context(), Task{Cursors: begun, Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
+			res, err := e.Do(t.Context(), Task{Cursors: begun, Action: stopOf(n)})
 			if err != nil || res.Unclean != tt.unclean || way.left >= 0 {
 				t.Errorf("unclean %v, %q, %v; want unclean %v", res.Unclean, res.Detail, err, tt.unclean)
 			}
@@ -238,9 +240,13 @@ func TestAControllerWithoutReadableLogsStopsCleanly(t *testing.T) {
 		m := config.Migration{Nodes: []config.Node{n}}
 		m.Gates.StepTimeout = 10 * time.Second
 		e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: remote.NewLocal()}}
-		res, err := e.Do(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
+		res, err := e.Do(t.Context(), Task{Permit: granted(), Action: stopOf(n)})
 		if err != nil || res.Unclean != unclean {
 			t.Errorf("%s: unclean %v, %q, %v; want unclean %v", role, res.Unclean, res.Detail, err, unclean)
 		}
 	}
+}
+
+func stopOf(n config.Node) plan.Action {
+	return plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}
 }

@@ -13,7 +13,6 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
 )
 
@@ -88,7 +87,7 @@ func TestStop_HostHangsDuringShutdown(t *testing.T) {
 			m := config.Migration{Nodes: []config.Node{n}}
 			m.Gates.StepTimeout = 10 * time.Minute
 			e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: &hungHost{tailDelay: tailDelay}}}
-			res, err := e.Do(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
+			res, err := e.Do(t.Context(), Task{Permit: granted(), Action: stopOf(n)})
 			if err != nil || res.Unclean {
 				t.Errorf("server log delayed by %s: %+v, %v", tailDelay, res, err)
 			}
@@ -137,7 +136,7 @@ func TestStop_StopsActivatingUnit(t *testing.T) {
 				if err := e.noneRuns(t.Context()); (err != nil) != stopped {
 					t.Errorf("%s unit checked with %s: noneRuns returned %v", state, running[0], err)
 				}
-				_, err := e.Do(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
+				_, err := e.Do(t.Context(), Task{Permit: granted(), Action: stopOf(n)})
 				if err != nil || slices.Contains(r.commands, "stop") != stopped {
 					t.Errorf("%s unit checked with %s: commands %v, error %v", state, running[0], r.commands, err)
 				}

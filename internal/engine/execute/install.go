@@ -65,7 +65,8 @@ func runToCompletion(ctx context.Context, node remote.Node, n config.Node, a pla
 // preserveProperties restores the planned properties file with its previous owner and mode. A new
 // controller may have no file yet; in that case, a file created by the installation is moved to a
 // backup path.
-func (e *Executor) preserveProperties(ctx context.Context, n config.Node, node remote.Node, a plan.Action, oldPerms []nodectl.FilePerm) (replaced bool, err error) {
+func (e *Executor) preserveProperties(ctx context.Context, n config.Node, node remote.Node, a plan.Action,
+	oldPerms []nodectl.FilePerm) (replaced bool, err error) {
 	var current []byte
 	err = nodectl.Persist(ctx, func() (err error) { current, err = node.ReadFile(ctx, a.Path); return err })
 	expect := remote.Expect{SHA256: remote.Sum(current)}

@@ -61,7 +61,8 @@ const notDisabled = "not disabled: its service manager may try to start it at bo
 // archived.
 func (e *Executor) disable(ctx context.Context, t Task, n config.Node, node remote.Node) (Result, error) {
 	if _, stopped := noderead.UnitsOf(t.Action.Argv); len(stopped) > 0 { // disable --now
-		if err := nodectl.Persist(ctx, func() error { return nodectl.RequireIndependent(ctx, e.m, node, n, t.Action.Argv, nodectl.ForStop) }); err != nil {
+		check := func() error { return nodectl.RequireIndependent(ctx, e.m, node, n, t.Action.Argv, nodectl.ForStop) }
+		if err := nodectl.Persist(ctx, check); err != nil {
 			return Result{Detail: notDisabled + err.Error()}, ctx.Err()
 		}
 	}

@@ -41,7 +41,8 @@ func composedBroker(t *testing.T, source string) (n config.Node, dir string) {
 func TestStart_DoesNotReplaceAContainerThatWouldLoseItsData(t *testing.T) {
 	for source, says := range map[string]string{"/srv/old": "<nil>", "/srv/new": "would start without its data", "": "check the volumes of broker 1"} {
 		n, dir := composedBroker(t, source)
-		_, err := nodectl.SendStart(t.Context(), gates.StartPermit{Replicated: true}, nodectl.Once, remote.NewLocal(), n, []string{"touch", dir + "/started"})
+		start := []string{"touch", dir + "/started"}
+		_, err := nodectl.SendStart(t.Context(), gates.StartPermit{Replicated: true}, nodectl.Once, remote.NewLocal(), n, start)
 		if _, absent := os.Stat(dir + "/started"); !strings.Contains(fmt.Sprint(err), says) || (absent == nil) != (err == nil) {
 			t.Errorf("%q: %v, %v", source, err, absent)
 		}

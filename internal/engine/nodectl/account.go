@@ -163,7 +163,7 @@ func isNumeric(s string) bool {
 }
 
 // QueryManager is Query for a node's service manager.
-func QueryManager(ctx context.Context, n config.Node, node remote.Node, m config.Manager, args ...string) (text string, ok bool, err error) {
+func QueryManager(ctx context.Context, n config.Node, node remote.Node, m config.Manager, args ...string) (string, bool, error) {
 	return repeatQuery(ctx, n, func(ctx context.Context) (remote.Result, error) { return noderead.QueryManager(ctx, node, m, args...) })
 }
 

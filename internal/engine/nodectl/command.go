@@ -40,6 +40,7 @@ func CheckExit(argv []string, res remote.Result, err error) error {
 // exitError is a command that ran and reported a failure. It may have had its effect nevertheless.
 type exitError struct{ error }
 
+// RanAndFailed reports that a command exited with a code other than 0.
 func RanAndFailed(err error) bool { return errors.As(err, new(exitError)) }
 
 // Send gives a node a command. One whose connection was lost goes on where it

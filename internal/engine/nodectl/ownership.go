@@ -39,6 +39,7 @@ func StatOwners(ctx context.Context, n config.Node, node remote.Node, paths ...s
 	return out, nil
 }
 
+// CanRead reports whether the user may read a file.
 func (a Account) CanRead(o FilePerm) bool {
 	switch {
 	case o.UID == a.UID:
@@ -59,6 +60,7 @@ func (a Account) GrantRead(ctx context.Context, n config.Node, node remote.Node)
 	return Chown(ctx, n, node, "chown", a.UID+":"+a.GID, n.Properties)
 }
 
+// Chown runs a chown or chmod command, without which the node could not read its files.
 func Chown(ctx context.Context, n config.Node, node remote.Node, argv ...string) error {
 	err := Persist(ctx, func() error { return Run(ctx, node, n, "change the owner of the files of", argv) })
 	if err != nil {

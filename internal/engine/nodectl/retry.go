@@ -25,6 +25,7 @@ var ErrNotBegun = errors.New("no action was started")
 // Tries does what is safe to repeat, once or for a while.
 type Tries func(ctx context.Context, try func() error) error
 
+// Once does not repeat.
 func Once(_ context.Context, try func() error) error { return try() }
 
 // Persist tries again while the way to the node is broken, for ReconnectLimit after that
@@ -59,5 +60,6 @@ func IsTransient(err error) bool {
 // Disconnected reports that an action failed because of the connection to its node. A deadline
 // alone does not show that: it also ends the wait for a process that never starts.
 func Disconnected(err error) bool {
-	return IsTransient(err) && (errors.As(err, new(*remote.NotStartedError)) || errors.Is(err, remote.ErrLost) || errors.Is(err, remote.ErrNoAnswer))
+	unreachable := errors.As(err, new(*remote.NotStartedError)) || errors.Is(err, remote.ErrLost) || errors.Is(err, remote.ErrNoAnswer)
+	return unreachable && IsTransient(err)
 }

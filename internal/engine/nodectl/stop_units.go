@@ -11,8 +11,9 @@ import (
 	"migrator/internal/remote/noderead"
 )
 
-// stopPurpose selects the dependencies that matter for a stop.
-type stopPurpose func(noderead.Dependencies) []noderead.Hazard
+// StopPurpose selects the dependencies that matter for a stop. ForOutage, ForStop, ForRestart and
+// ForRemoval are its values.
+type StopPurpose func(noderead.Dependencies) []noderead.Hazard
 
 func ForOutage(d noderead.Dependencies) []noderead.Hazard  { return d.Servers }
 func ForStop(d noderead.Dependencies) []noderead.Hazard    { return d.OnStop }
@@ -23,7 +24,8 @@ func ForRemoval(d noderead.Dependencies) []noderead.Hazard {
 
 // RequireIndependent refuses a stop or kill command that would do harm through systemd's
 // dependencies. It is not part of SendStop, because its queries would count as a drill's downtime.
-func RequireIndependent(ctx context.Context, m config.Migration, host remote.Node, n config.Node, stop []string, purpose stopPurpose) error {
+func RequireIndependent(ctx context.Context, m config.Migration, host remote.Node, n config.Node, stop []string,
+	purpose StopPurpose) error {
 	if n.Access.IsManual() {
 		return nil
 	}

@@ -164,7 +164,8 @@ func (x *runner) spawnProbe(ctx context.Context, step plan.Step, a plan.Action, 
 				found, detail = execute.ProbedUnknown, "cannot read the node's server log before starting it again: "+err.Error()
 			}
 		}
-		x.deliver(ctx, performed{action: a, step: step.ID, restore: t.Restore, looked: true, probe: found, detail: detail, cursors: cursors, disconnected: nodectl.Disconnected(err)})
+		x.deliver(ctx, performed{action: a, step: step.ID, restore: t.Restore, looked: true, probe: found, detail: detail,
+			cursors: cursors, disconnected: nodectl.Disconnected(err)})
 	}()
 }
 
@@ -194,7 +195,8 @@ func (x *runner) record(ctx context.Context, p performed) {
 	switch {
 	case !p.looked:
 		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, OK: p.err == nil, Detail: detailOf(p), Unclean: p.result.Unclean, Blob: p.result.Blob,
-			Records: p.result.Records, NotBegun: errors.Is(p.err, nodectl.ErrNotBegun), Disconnected: nodectl.Disconnected(p.err), MayArrive: p.result.MayArrive, Logged: p.result.Logged})
+			Records: p.result.Records, NotBegun: errors.Is(p.err, nodectl.ErrNotBegun), Disconnected: nodectl.Disconnected(p.err),
+			MayArrive: p.result.MayArrive, Logged: p.result.Logged})
 	case p.action.Kind.BestEffort(): // the gates that allowed it may no longer pass
 		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, Detail: "a service restart interrupted it, and it is not repeated"})
 	case p.probe == execute.ProbedDone:

@@ -212,9 +212,9 @@ func (j *Journal) Approve(p recovery.Plan) error {
 func (j *Journal) Resume(ctx context.Context, m config.Migration, selector quorum.Selector, report func(line string)) error {
 	run := j.Last()
 	reportDetail := func(text string) { report(Indented(secrets.Redact(text))) }
-	executor := steps.Runner{Cluster: m, Selector: selector, Plan: run.Plan, Label: run.At.UTC().Format("20060102T150405Z"), Blob: j.store.Blobs().Get,
-		Emergency: run.Emergency != nil,
-		Waits:     func(why string) { reportDetail("waiting: " + why) }}
+	executor := steps.Runner{Cluster: m, Selector: selector, Plan: run.Plan, Label: run.At.UTC().Format("20060102T150405Z"),
+		Blob: j.store.Blobs().Get, Emergency: run.Emergency != nil,
+		Waits: func(why string) { reportDetail("waiting: " + why) }}
 	for run.Open() {
 		index := len(run.Details)
 		if err := j.write(entryStepBegun, stepEntry{Step: index}); err != nil {

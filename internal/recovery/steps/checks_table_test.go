@@ -17,7 +17,8 @@ import (
 )
 
 func observing(o quorum.Observation, p recovery.Plan) *Runner {
-	return &Runner{Plan: p, Waits: func(string) {}, Cluster: config.Migration{Gates: config.Gates{MaxFactAge: time.Hour, StepTimeout: time.Hour}},
+	limits := config.Gates{MaxFactAge: time.Hour, StepTimeout: time.Hour}
+	return &Runner{Plan: p, Waits: func(string) {}, Cluster: config.Migration{Gates: limits},
 		observer: func(config.Migration) quorum.Observation { return o }}
 }
 

@@ -122,10 +122,11 @@ func TestQuorumStop_ChecksTheCurrentQuorum(t *testing.T) {
 		"recover, healed before backup": {plan: forced, index: 1, now: quorumOf(3, 1, 1, 2), err: "has become the leader", runs: true},
 		"recover, healed out of reach":  {plan: forced, now: partitioned, err: "receives new metadata", runs: true},
 		"recover, the seed relists":     {plan: forced, index: 3, now: quorumOf(1, 1, 1)},
-		"recover, a lost node is back": {plan: forced, now: quorumOf(3, 0, 1), err: "address of a lost controller", runs: true, edit: func(t *testing.T, q *Runner) {
-			address, _ := closingListener(t)
-			q.Plan.Off, q.lostNodesChecked = []string{address}, true
-		}},
+		"recover, a lost node is back": {plan: forced, now: quorumOf(3, 0, 1), err: "address of a lost controller", runs: true,
+			edit: func(t *testing.T, q *Runner) {
+				address, _ := closingListener(t)
+				q.Plan.Off, q.lostNodesChecked = []string{address}, true
+			}},
 		"abort, no leader":            {plan: abort, now: quorumOf(1, 0, 1)},
 		"abort, the seed leads":       {plan: abort, now: quorumOf(1, 1, 1), err: "Nothing was restored", runs: true},
 		"joiner, still failed":        {plan: joining, now: quorumOf(3, 1, 1, 2)},
@@ -134,9 +135,10 @@ func TestQuorumStop_ChecksTheCurrentQuorum(t *testing.T) {
 		"joint, another has failed":   {plan: joint, now: quorumOf(5, 2, 1, 2, 3), err: "controller 4 has failed", runs: true},
 		"joint, second of four":       {plan: joint, index: 1, now: quorumOf(5, 2, 2, 3, 4)},
 		"joint, the outage has begun": {plan: joint, index: 2, now: quorumOf(5, 0, 3)},
-		"joint, a host is unreachable": {plan: joint, now: quorumOf(5, 2, 1, 2, 3, 4), err: "controller 5", runs: true, edit: func(_ *testing.T, q *Runner) {
-			q.Cluster.Nodes[4].Commands.Running = []string{"sh", "-c", "exit 9"}
-		}},
+		"joint, a host is unreachable": {plan: joint, now: quorumOf(5, 2, 1, 2, 3, 4), err: "controller 5", runs: true,
+			edit: func(_ *testing.T, q *Runner) {
+				q.Cluster.Nodes[4].Commands.Running = []string{"sh", "-c", "exit 9"}
+			}},
 		"rolling, all follow":         {plan: rolling, index: 1, now: quorumOf(3, 2, 1, 2, 3)},
 		"rolling, another has failed": {plan: rolling, index: 1, now: quorumOf(3, 2, 1, 2), err: "controller 3 has failed", runs: true},
 		"rolling, already restarted": {plan: rolling, index: 1, now: quorumOf(3, 2, 1, 2, 3), runs: true, edit: func(t *testing.T, q *Runner) {

@@ -103,7 +103,8 @@ func TestAbort_RestoresTheSeedEvenIfStepsRepeat(t *testing.T) {
 		if err != nil || f.Position() != logs[0].Position || f.Heard != 17 || !bytes.Equal(file, properties) {
 			t.Errorf("%s: the seed has %s, epoch %d (%v), and:\n%s", name, f.Position(), f.Heard, err, file)
 		}
-		for _, kept := range []string{filepath.Join(place.Dirs[0], metadir.Meta), filepath.Join(place.Keep, "test-aborted-1", kraftlog.Folder), filepath.Join(place.Keep, "test-backup-1", kraftlog.Folder)} {
+		for _, kept := range []string{filepath.Join(place.Dirs[0], metadir.Meta),
+			filepath.Join(place.Keep, "test-aborted-1", kraftlog.Folder), filepath.Join(place.Keep, "test-backup-1", kraftlog.Folder)} {
 			if _, err := os.Stat(kept); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}

@@ -41,10 +41,12 @@ func TestRecoveryStop_LostConnection(t *testing.T) {
 
 func TestQuorumStop_WaitsWhileABrokerWouldStopToo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := &host{runs: true, units: map[string]string{"own.service": "RequiredBy=broker.service", "broker.service": "ExecStart=kafka-server-start.sh"}}
+		units := map[string]string{"own.service": "RequiredBy=broker.service", "broker.service": "ExecStart=kafka-server-start.sh"}
+		h := &host{runs: true, units: units}
 		m := h.controller()
 		m.Commands.Start, m.Commands.Stop = strings.Fields("systemctl start own.service"), strings.Fields("systemctl stop own.service")
-		q := &Runner{Cluster: config.Migration{Nodes: []config.Node{m.Node}, Gates: config.Gates{StepTimeout: time.Minute}}, Waits: func(string) {}}
+		q := &Runner{Waits: func(string) {}}
+		q.Cluster = config.Migration{Nodes: []config.Node{m.Node}, Gates: config.Gates{StepTimeout: time.Minute}}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		err := q.stop(ctx, m, func(bool) []check { return nil })
