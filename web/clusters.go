@@ -165,7 +165,7 @@ func clusterRow(s status.Status, now time.Time) Cluster {
 			up++
 		}
 	}
-	return Cluster{Name: s.Name, State: stateClass(s), Word: stateWord(s), Story: cmp.Or(s.Story.Headline, s.Headline), Lasts: stateAge(s, now),
+	return Cluster{Name: s.Name, State: stateClass(s), Word: stateWord(s), Story: s.Story.Headline, Lasts: stateAge(s, now),
 		Phase: phaseOf(s), BrokersUp: fmt.Sprintf("%d / %d", up, countBrokers(s)), Kafka: kafkaVersion(s), Ribbon: ribbon(s),
 		Starts: s.Starts(), Pausing: s.Pause != nil && stateWord(s) != status.StatePaused, Stale: stale(s, now), Warning: s.Severity == status.SeverityWarning}
 }

@@ -137,7 +137,7 @@ func renderAllPages(t *testing.T) map[string]string {
 		"journal":   renderPage(t, "journal-page", NewJournalPage(wait, sampleEvents(), "", 1, nil, now)),
 		"back":      renderPage(t, "plan-page", NewRevertPage(wait, cluster.Initial, revertPlan(), "", Refused("stale-digest", "the plan is <another> now"), now)),
 		"back-none": renderPage(t, "plan-page", NewRevertPage(wait, cluster.Load, nil, "the point of no return and cannot be reverted", nil, now)),
-		"leave":     renderPage(t, "plan-page", NewPlanPage(summarized(finalize), "/leave", nil, now)),
+		"leave":     renderPage(t, "plan-page", NewPlanPage(summarized(finalize), "/plan", nil, now)),
 		"preflight": renderPage(t, "checks-page", NewChecksPage(wait, "/preflight", facts.Known(samplePreflight(), "survey", now.Add(-time.Minute)), nil, now)),
 		"all":       renderPage(t, "all-page", NewClusterListPage([]status.Status{wait, migrating, stuck(), finalize}, ClusterFilter{}, now)),
 		"report":    renderPage(t, "report-page", reportPage(t, migrating)),

@@ -42,7 +42,7 @@ func asking() status.Status {
 			{ID: 3001, Role: cluster.Controller, Host: "c1", Leader: true, Unknown: "ApiVersions at c1:9093: i/o timeout"}},
 		Soak:   &status.Soak{Phase: cluster.DualWrite, RequiredSeconds: 259200, ElapsedSeconds: 259200, RestartedBecause: ptr("parity: topic x differs")},
 		Drill:  &status.Drill{Verdict: "pass", Runs: []facts.Drill{{Kind: "clean", Node: 3001, UnavailableMS: ptr(int64(812)), LeaderMS: ptr(int64(640)), NewLeader: ptr(int32(3002)), EpochBefore: ptr(int32(4)), EpochAfter: ptr(int32(5)), Passed: true}}},
-		Revert: status.Revert{Availability: status.RevertAvailable, Possible: true, Routes: []string{"e"}, Why: "two rolls"},
+		Revert: status.Revert{Availability: status.RevertAvailable, Possible: true, Why: "two rolls"},
 		Epochs: &status.Epochs{ZooKeeper: 6, KRaft: ptr(5), Margin: ptr(2)},
 		Canary: &facts.Felt{Sent: 100, Acked: 100, LongestStallMS: 310.5},
 		Story:  status.Story{State: status.StoryYourTurn, Headline: "Ready to finalize the migration. This cannot be reverted.", Why: "the soak and the failover drills have passed", ToDo: "Review the plan, then confirm it with the name of the migration."},
@@ -83,7 +83,9 @@ func stuck() status.Status {
 }
 
 func TestThePageOfEachFixtureIsTheGoldenOne(t *testing.T) {
-	for name, s := range map[string]status.Status{"asking": asking(), "rolling": rolling(), "blocked-and-old": stuck(), "just-started": {Name: "payments", RunStatus: status.Observing, Headline: "observing: the cluster has not been polled yet"}} {
+	for name, s := range map[string]status.Status{"asking": asking(), "rolling": rolling(), "blocked-and-old": stuck(),
+		"just-started": {Name: "payments", RunStatus: status.Observing, Story: status.Story{State: status.StoryLooking},
+			Headline: "observing: the cluster has not been polled yet"}} {
 		t.Run(name, func(t *testing.T) {
 			got := draw(t, NewView(&s, Recent{}, nil, now))
 			golden := filepath.Join("testdata", name+".html")

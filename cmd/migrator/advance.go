@@ -50,34 +50,19 @@ now. Its gates are evaluated again at the start, and a changed digest cancels th
 	allFlag(cmd)
 	cmd.Flags().StringVar(&f.order.Digest, "digest", "", "digest of the plan that you reviewed")
 	cmd.Flags().StringVar(&f.order.Confirm, "confirm", "", "the migration's name, to confirm an irreversible plan")
-	cmd.Flags().StringVar(&f.order.Accept, "accept", "", "override a failing availability gate, or declare a broker such as broker-3 lost")
-	cmd.Flags().StringVar(&f.order.Reason, "reason", "", "reason for --accept; recorded in the journal and the evidence")
-	cmd.Flags().StringVar(&f.order.Skip, "skip", "", "skip the optional plan that is next: features, dynamic-quorum or retire")
 	cmd.Flags().StringVar(&f.at, "at", "", "start the plan at this `time`, such as 2027-01-09T22:00+01:00, or within an hour after it")
 	cmd.Flags().BoolVar(&f.wait, "wait", false, "wait until the migration needs an operator or is finished (exit 0), or is blocked (exit 3)")
-	for _, name := range []string{"accept", "reason", "skip"} { // see exceptions.go
-		cmd.Flag(name).Hidden = true
-	}
 	return cmd
 }
 
 func advance(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) error {
-	if f.order.Accept != "" && strings.TrimSpace(f.order.Reason) == "" {
-		return usagef("--accept needs --reason, which is recorded in the journal and the evidence")
-	}
-	if f.order.Skip != "" && (f.order.Digest != "" || f.order.Accept != "") {
-		return usagef("--skip does not approve a plan: omit --digest and --accept")
-	}
-	if f.order.Reason != "" && f.order.Accept == "" {
-		return usagef("--reason requires --accept")
-	}
 	if cmd.Flags().Changed("at") {
 		var err error
 		if f.order.At, err = parseStart(f.at); err != nil {
 			return err
 		}
 	}
-	if f.order.Digest == "" && f.order.Accept == "" && f.order.Skip == "" {
+	if f.order.Digest == "" {
 		var err error
 		if f.order, err = chooseDigest(cmd, c, name, f); err != nil {
 			return err
@@ -218,7 +203,7 @@ func sayResult(cmd *cobra.Command, s status.Status, asJSON bool) error {
 		return printJSON(cmd.OutOrStdout(), s)
 	}
 	out := newScreen(cmd.OutOrStdout())
-	out.paragraph(plain, fmt.Sprintf("%s: %s, %s: %s", s.Name, s.Position(), s.State(), headline(s)))
+	out.paragraph(plain, fmt.Sprintf("%s: %s, %s: %s", s.Name, s.Position(), s.State(), s.Story.Headline))
 	return out.flush()
 }
 

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -46,13 +47,19 @@ func (a *answering) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func offered(p cluster.Phase) status.Status {
 	here := cluster.Initial
-	return status.Status{Name: "payments", Phase: &here, RunStatus: status.NeedsApproval, Headline: "ready", Plan: &status.Plan{Phase: p, Digest: "d1",
-		Steps: []status.StepView{{State: "planned", Step: plan.Step{ID: "backup", Sentence: "save every znode"}}}}}
+	s := status.Status{Name: "payments", Phase: &here, RunStatus: status.NeedsApproval, Headline: "ready",
+		Plan: &status.Plan{Phase: p, Digest: "d1",
+			Steps: []status.StepView{{State: "planned", Step: plan.Step{ID: "backup", Sentence: "save every znode"}}}}}
+	s.Story = status.Story{State: status.StoryYourTurn, Act: &status.Act{Verb: "advance"}}
+	s.Summarize(s.Plan, time.Now())
+	return s
 }
 
 func as(run status.RunStatus) status.Status {
 	s := offered(cluster.Load)
 	s.RunStatus, s.Headline, s.Plan.Running = run, string(run), run == status.Executing
+	s.Story.State = map[status.RunStatus]status.StoryState{status.NeedsApproval: status.StoryYourTurn,
+		status.Executing: status.StoryWorking, status.Blocked: status.StoryStopped, status.Finished: status.StoryDone}[run]
 	if run == status.Blocked {
 		s.Blocked = &status.Reason{What: "stop-1 failed", ToDo: "look at broker 1"}
 	}
@@ -79,7 +86,7 @@ func runAdvance(t *testing.T, a *answering, args ...string) (code int, stdout, s
 func TestAdvanceEndsWithTheCodeThatScriptsRelyOn(t *testing.T) {
 	stale := `{"detail":"digest d0 is not the current one","code":"stale-digest","exit":4}`
 	none := offered(cluster.Load)
-	none.Plan, none.RunStatus = nil, status.Waiting
+	none.Plan, none.RunStatus, none.Story = nil, status.Waiting, status.Story{State: status.StoryWaiting}
 	half := offered(cluster.Finalize)
 	half.Approvals = &status.Approvals{Plan: "finalize", Digest: "d1", Needed: 2, Given: []status.Approval{{By: "ann"}}, Awaited: "bob"}
 	for name, row := range map[string]struct {

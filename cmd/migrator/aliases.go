@@ -5,16 +5,11 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// commandAliases are other names that operators try, or that earlier releases used.
-var commandAliases = map[string]string{
-	"advance": "approve", "revert": "rollback", "findings": "explain", "history": "journal",
-	"compare": "audit", "logs": "log", "quorum rejoin": "return", "fleet approve": "advance",
-}
+// commandAliases are other names that operators try.
+var commandAliases = map[string]string{"advance": "approve", "revert": "rollback", "findings": "explain", "fleet approve": "advance"}
 
 // flagAliases maps such names to flags.
-var flagAliases = map[string]string{
-	"bootstrap-server": "bootstrap", "login": "command-config", "anew": "replan", "patience": "gate-timeout",
-}
+var flagAliases = map[string]string{"bootstrap-server": "bootstrap"}
 
 func addAliases(root *cobra.Command) {
 	eachCommand(root, func(c *cobra.Command) {

@@ -15,7 +15,7 @@ func newAuditCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "compare [NAME]",
-		Short: "compare ZooKeeper with the KRaft metadata log, and list the differences",
+		Short: "audit dual write: list the differences between ZooKeeper and the KRaft metadata log",
 		Long: `compare reads ZooKeeper and the KRaft metadata log in full, and compares the migrated
 metadata: topics, partitions, configs, quotas, SCRAM credentials, ACLs, producer IDs and
 delegation tokens. A difference is reported only if two scans show it. Secrets are never

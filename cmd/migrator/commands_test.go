@@ -5,16 +5,14 @@ import (
 	"testing"
 )
 
-func TestCommands_ReleasedNamesStillResolve(t *testing.T) {
-	const released = `init validate preflight plan export serve status advance revert watch wait pause resume retry node repair abandon withdraw file
-		deliver pod logs history compare drill evidence snapshot take-over quorum demo rehearse rehearsal findings phases backup token notify version`
-	root := newRootCommand()
-	for name := range strings.FieldsSeq(released) {
-		if c, _, err := root.Find([]string{name}); err != nil || commandPath(c) != name {
-			t.Errorf("%s resolves to %s (%v)", name, c.CommandPath(), err)
+// Stored plans and runbooks contain these command lines.
+func TestCommands_OfPlansAndRunbooksResolve(t *testing.T) {
+	for _, line := range []string{
+		"pod --namespace kafka --container kafka --properties /etc/kafka/kafka.properties kafka-0 -- node-stop",
+		"deliver payments --node 2 --cluster-id=MkU3OEVBNTcwNTJENDM2Qk --file back/01-node-2.properties",
+	} {
+		if err := validateCommandLine(strings.Fields(line), true); err != nil {
+			t.Errorf("migrator %s: %v", line, err)
 		}
-	}
-	if err := validateCommandLine(strings.Fields("advance --accept isr-full --reason unused --skip features"), true); err != nil {
-		t.Error(err)
 	}
 }

@@ -12,7 +12,7 @@ import (
 func newOverrideCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "override [NAME] --gate GATE --reason TEXT",
-		Short: "override a failing availability gate",
+		Short: "override a failing availability gate, and accept its risk",
 		Long: `override applies to exactly the partitions, nodes or findings that the gate reports now. A
 safety gate cannot be overridden. The command approves no plan, and silences no outage alert.
 
@@ -27,7 +27,7 @@ shows each override with its scope.`,
 func newDeclareLostCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "declare-lost [NAME] --node ID --reason TEXT",
-		Short: "continue without a broker that is down",
+		Short: "accept that a broker is lost, and continue without it",
 		Long: `Until a lost broker runs again, no plan or revert waits for it, and its replicas do not
 count as under-replicated. The command approves no plan.`,
 		Example: `  migrator node declare-lost payments --node 3 --reason "hardware failure"`,

@@ -42,14 +42,14 @@ func TestThePlannedFileOfANodeIsFetched(t *testing.T) {
 		}
 		return exitCode(err), out.String()
 	}
-	if code, out := run("file", "payments", "--node", "2"); code != 0 || out != planned {
+	if code, out := run("node", "file", "payments", "--node", "2"); code != 0 || out != planned {
 		t.Errorf("exited %d with %q", code, out)
 	}
 	to := filepath.Join(t.TempDir(), "server.properties")
 	if err := os.WriteFile(to, []byte("what was there, longer than the planned file is, and readable for everybody"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if code, out := run("file", "payments", "--node", "2", "--out", to); code != 0 || out != "" {
+	if code, out := run("node", "file", "payments", "--node", "2", "--out", to); code != 0 || out != "" {
 		t.Errorf("exited %d and printed %q", code, out)
 	}
 	data, err := os.ReadFile(to)
@@ -57,7 +57,7 @@ func TestThePlannedFileOfANodeIsFetched(t *testing.T) {
 	if err != nil || err2 != nil || string(data) != planned || info.Mode().Perm() != 0o600 {
 		t.Errorf("the file has %q and mode %v (%v, %v)", data, info.Mode(), err, err2)
 	}
-	if code, _ := run("file", "payments", "--node", "3"); code != exitRefused {
+	if code, _ := run("node", "file", "payments", "--node", "3"); code != exitRefused {
 		t.Errorf("for a node that is not to be written it exited %d, want %d", code, exitRefused)
 	}
 	if _, out := run("status", "payments"); !strings.Contains(out, "manual action (NOW): replace") || !strings.Contains(out, "migrator node file payments --node 2") {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -83,17 +82,12 @@ type progress struct {
 
 func (p *progress) line(s status.Status, now time.Time) (string, bool) {
 	key := fmt.Sprintf("%s %s %s %s", phaseName(s), s.RunStatus, stepOf(s), s.Severity)
-	fresh := key != p.key || headline(s) != p.headline && now.Sub(p.said) >= quietFor
+	fresh := key != p.key || s.Story.Headline != p.headline && now.Sub(p.said) >= quietFor
 	if !fresh {
 		return "", false
 	}
-	p.key, p.headline, p.said = key, headline(s), now
+	p.key, p.headline, p.said = key, s.Story.Headline, now
 	return oneLine(s, now), true
-}
-
-// headline is what happens, in the words of the first lines of status.
-func headline(s status.Status) string {
-	return cmp.Or(s.Story.Headline, s.Headline) // an earlier service tells no story
 }
 
 func oneLine(s status.Status, now time.Time) string {
@@ -104,7 +98,7 @@ func oneLine(s status.Status, now time.Time) string {
 	if label, _ := s.Label(); label == status.LabelCritical {
 		line += ", " + status.LabelCritical
 	}
-	line += ": " + headline(s)
+	line += ": " + s.Story.Headline
 	if s.Critical() || s.Story.State == status.StoryWaiting || s.Story.State == status.StoryStopped {
 		if s.Story.Why != "" {
 			line += " " + humanize.Sentence(strings.TrimSuffix(s.Story.Why, ".")+".")

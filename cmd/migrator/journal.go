@@ -23,9 +23,9 @@ func newJournalCommand() *cobra.Command {
 	var after uint64
 	cmd := &cobra.Command{
 		Use:   "history [NAME]",
-		Short: "print the approvals, steps and incidents of a migration, oldest first",
+		Short: "print the journal of a migration: its approvals, steps and incidents",
 		Long: `history prints one line for each event, and one for each rolling restart.
---raw, --after and the alias journal print one row for each journal entry instead.`,
+--raw and --after print one row for each journal entry instead.`,
 		Example: "  migrator migration history payments\n  migrator migration history payments --after 120 --json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
@@ -36,7 +36,7 @@ func newJournalCommand() *cobra.Command {
 			if asJSON {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"name": name, "entries": entries})
 			}
-			if raw || cmd.Flags().Changed("after") || cmd.CalledAs() == "journal" {
+			if raw || cmd.Flags().Changed("after") {
 				return printJournal(cmd.OutOrStdout(), entries)
 			}
 			return printHistory(cmd.OutOrStdout(), entries, all)

@@ -16,8 +16,10 @@ func main() { os.Exit(run()) }
 
 // run is the program without its exit, so that tests can be it.
 func run() int {
-	root := newRootCommand()
-	err := root.ExecuteContext(context.Background())
+	cmd, err := newRootCommand().ExecuteContextC(context.Background())
+	if err == nil {
+		err = unknownSubcommand(cmd) // with --help, cobra skips the check of the arguments
+	}
 	if err == nil {
 		return 0
 	}

@@ -137,6 +137,11 @@ func validateCommandLine(args []string, complete bool) error {
 	if err := cmd.ParseFlags(rest); err != nil {
 		return filterFlagError(err, complete)
 	}
+	if word := cmd.Flags().Arg(0); word != strings.ToUpper(word) { // not a placeholder
+		if err := unknownSubcommand(cmd); err != nil {
+			return err
+		}
+	}
 	if !complete || cmd.Flags().Changed("help") {
 		return nil
 	}

@@ -35,7 +35,7 @@ func TestNotifyTest_SendsEachKindAndPrintsResponses(t *testing.T) {
 	if err := os.WriteFile(path, append(base, "    notify: {receivers: [{name: pager, kind: webhook, url: {env: HOOK_URL}}]}\n"...), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	code, out, errs := say(t, "notify", "test", "small", "--config", path)
+	code, out, errs := say(t, "service", "notify", "test", "small", "--config", path)
 	if code != exitFailed || !strings.Contains(errs, "1 of 11 notifications were not delivered") || strings.Contains(out+errs, "hunter2") {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
 	}
@@ -49,7 +49,7 @@ func TestNotifyTest_SendsEachKindAndPrintsResponses(t *testing.T) {
 		}
 	}
 	rejectedKind = ""
-	if code, out, errs := say(t, "notify", "test", "small", "--config", path, "--json"); code != 0 || !json.Valid([]byte(out)) {
+	if code, out, errs := say(t, "service", "notify", "test", "small", "--config", path, "--json"); code != 0 || !json.Valid([]byte(out)) {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -22,8 +23,14 @@ func allFlag(cmd *cobra.Command) {
 	cmd.Flags().Bool("all", false, "print every step of the plan with its gates, commands, undo text and diffs")
 }
 
+// errNoSummary keeps an operator from approving a plan without having seen its warnings.
+var errNoSummary = errors.New("the service sent the plan without its summary and warnings: use the CLI of the service's release")
+
 // printPlan prints the steps and the diffs, and ends with the summary and the digest.
 func printPlan(w io.Writer, name string, p *status.Plan, all bool) error {
+	if p.Summary == nil {
+		return errNoSummary
+	}
 	details, warnings, summary := formatPlan(w, name, p, all)
 	_, err := io.WriteString(w, details+warnings+summary)
 	return err
@@ -35,6 +42,9 @@ const promptRows = 1
 // presentPlan prints a plan before its approval. At a terminal, warnings that would scroll away
 // get their own screen.
 func presentPlan(cmd *cobra.Command, name string, p *status.Plan) error {
+	if p.Summary == nil {
+		return errNoSummary
+	}
 	out := cmd.OutOrStdout()
 	details, warnings, summary := formatPlan(out, name, p, isSet(cmd, "all"))
 	_, height := terminalSize(out)
@@ -57,7 +67,7 @@ func presentPlan(cmd *cobra.Command, name string, p *status.Plan) error {
 func formatPlan(w io.Writer, name string, p *status.Plan, all bool) (details, warnings, summary string) {
 	out := newScreen(w)
 	out.styled(bold, "%s %s for %s: %s\n", map[bool]string{true: "Revert to", false: "Plan"}[p.Revert], p.Goal(), name, humanize.Count(len(p.Steps), "step", "steps"))
-	if all || p.Summary == nil {
+	if all {
 		writeEveryStep(out, p)
 	} else {
 		writeOutline(out, p)
@@ -67,17 +77,15 @@ func formatPlan(w io.Writer, name string, p *status.Plan, all bool) (details, wa
 		out.printf("with roll.batch: %-9s %s, about %s\n", c.Batch, humanize.Count(c.Batches, "batch", "batches"), humanize.Span(status.Seconds(c.Seconds)))
 	}
 	details = out.take()
-	if p.Summary != nil {
-		rows := p.Summary.Rows
-		if rows[0].ID == status.WarningsRow {
-			for _, item := range rows[0].Items {
-				out.hang(notice, "Warning: ", span{yellow, item.Text})
-			}
-			warnings, rows = out.take(), rows[1:]
+	rows := p.Summary.Rows
+	if rows[0].ID == status.WarningsRow {
+		for _, item := range rows[0].Items {
+			out.hang(notice, "Warning: ", span{yellow, item.Text})
 		}
-		out.paragraph(bold, p.Summary.Title)
-		writeSummaryRows(out, rows)
+		warnings, rows = out.take(), rows[1:]
 	}
+	out.paragraph(bold, p.Summary.Title)
+	writeSummaryRows(out, rows)
 	out.styled(faint, "digest: %s\n", p.Digest)
 	return details, warnings, out.take()
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/engine/status"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 )
@@ -13,7 +12,7 @@ import (
 func TestAPrintedPlanWarnsBeforeItAsks(t *testing.T) {
 	p := plan.Plan{Digest: "9c1b", Steps: []plan.Step{{ID: "roll", Sentence: "restart broker 2", Warnings: []string{`Lost with it: "num.io.threads=9".`}}}}
 	var b strings.Builder
-	if err := printPlan(&b, "payments", status.Planned(p, true), false); err != nil {
+	if err := printPlan(&b, "payments", summarized(p), true); err != nil {
 		t.Fatal(err)
 	}
 	warned, asked := strings.Index(b.String(), `WARNING: Lost with it: "num.io.threads=9".`), strings.Index(b.String(), "digest: 9c1b")
@@ -29,7 +28,7 @@ func TestAPrintedPlanNamesNodesAndGivesAReasonOnce(t *testing.T) {
 	}
 	p := plan.Plan{Steps: []plan.Step{{ID: "provision", Diffs: []plan.Diff{diff(1, "z1", "a"), diff(2, "z2", "b")}}}}
 	var b strings.Builder
-	if err := printPlan(&b, "payments", status.Planned(p, true), false); err != nil {
+	if err := printPlan(&b, "payments", summarized(p), true); err != nil {
 		t.Fatal(err)
 	}
 	text := b.String()

@@ -70,7 +70,7 @@ func (pp planPrinter) printStep(number int, s status.StepView) {
 }
 
 func (pp planPrinter) printDiff(d plan.Diff, g *diffgroup.Group) {
-	pp.printf("\n   node %d%s\n", d.Node, onHost(d.Host))
+	pp.printf("\n   node %d on %s\n", d.Node, d.Host)
 	if g.Outlier() {
 		pp.styled(notice, "   OUTLIER: %d other nodes get the same change as node %d, but this node differs\n", len(g.Majority.Nodes), g.Majority.First.Node)
 		for _, line := range g.Differences() {
@@ -83,13 +83,6 @@ func (pp planPrinter) printDiff(d plan.Diff, g *diffgroup.Group) {
 	for _, text := range d.Notes {
 		pp.styled(yellow, "   note: %s\n", text)
 	}
-}
-
-func onHost(host string) string {
-	if host == "" { // planned by an earlier release
-		return ""
-	}
-	return " on " + host
 }
 
 // newReasons is a diff without the reasons that a node before it had for the same key:

@@ -42,9 +42,6 @@ func printStories(w io.Writer, all []status.Status, now time.Time) error {
 }
 
 func writeStatusSummary(out *screen, s status.Status, now time.Time) {
-	if s.Story.State == "" { // the service of an earlier release
-		s.Story.Headline, s.Story.ToDo = s.Headline, s.Next
-	}
 	t := s.Story
 	label, since := s.Label()
 	out.styled(bold, "%s", s.Name)

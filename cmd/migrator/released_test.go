@@ -28,6 +28,9 @@ func describeCommand(cmd *cobra.Command, path string) []string {
 		}
 	}
 	for _, sub := range cmd.Commands() {
+		if sub.Hidden { // the manual does not list it
+			continue
+		}
 		for _, name := range append([]string{sub.Name()}, sub.Aliases...) {
 			out = append(out, describeCommand(sub, path+" "+name)...)
 		}

@@ -144,10 +144,10 @@ func unknownFlag(cmd *cobra.Command, notExist *pflag.NotExistError) error {
 		name, _, _ = strings.Cut(short, "=")
 		typed = "-" + name
 	}
-	flags := cmd.Flags()
-	if words := flags.Args(); cmd.HasSubCommands() && cmd.Use == cmd.Name() && len(words) > 0 { // `undo --to load`: the command is wrong, not its flag
-		return unknownCommand(cmd, words[0])
+	if err := unknownSubcommand(cmd); err != nil { // `undo --to load`: the command is wrong, not its flag
+		return err
 	}
+	flags := cmd.Flags()
 	message := fmt.Sprintf("%s has no flag %s", commandPath(cmd), typed)
 	switch similar := suggestFlags(cmd, name); {
 	case name == "config" && flags.Lookup("server") != nil && flags.Lookup("config") == nil: // the suggestion would otherwise be --confirm
@@ -164,7 +164,10 @@ func unknownFlag(cmd *cobra.Command, notExist *pflag.NotExistError) error {
 	if others := commandsWithFlag(cmd.Root(), name); len(others) > 0 {
 		return usagef("%s: it belongs to %s", message, humanize.List(others, maxListed))
 	}
-	return usagef("%s: `%s --help` lists its flags", message, cmd.CommandPath())
+	if commands := commandsAbout(cmd.Root(), name); len(commands) > 0 {
+		return usagef("%s: `%s --help` lists its flags. Did you mean:%s", message, cmd.CommandPath(), listCommands(commands))
+	}
+	return usagef("%s. Its flags are:\n%s", message, strings.TrimRight(cmd.LocalFlags().FlagUsages(), "\n"))
 }
 
 // suggestFlags finds similar flag names by reusing cobra's command suggestions.
@@ -178,10 +181,8 @@ func suggestFlags(cmd *cobra.Command, name string) []string {
 
 func commandsWithFlag(root *cobra.Command, flag string) []string {
 	var out []string
-	eachCommand(root, func(c *cobra.Command) {
-		if !isHidden(c) && c.LocalNonPersistentFlags().Lookup(flag) != nil {
-			out = append(out, "`"+c.CommandPath()+"`")
-		}
-	})
+	for _, c := range findCommands(root, func(c *cobra.Command) bool { return c.LocalNonPersistentFlags().Lookup(flag) != nil }) {
+		out = append(out, "`"+c.CommandPath()+"`")
+	}
 	return out
 }

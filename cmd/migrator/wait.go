@@ -24,9 +24,7 @@ func newWaitCommand() *cobra.Command {
 		Short: "wait until a migration needs an operator, is blocked, is critical or is finished",
 		Long: `wait returns as soon as the migration is in one of the named states, prints its status
 and exits 0. The states are observing, needs-approval, approval-pending (a first approval
-needs its second), action-required, running, waiting, paused, blocked and finished. The
-values of story.state in the JSON status are also accepted: looking, your-turn, working,
-stopped and done.
+needs its second), action-required, running, waiting, paused, blocked and finished.
 
 It exits 3 as soon as the severity is critical, whatever it was waiting for, and 1 when
 the timeout expires.`,
@@ -71,7 +69,7 @@ the timeout expires.`,
 		}),
 	}
 	serverFlag(cmd)
-	cmd.Flags().StringSliceVar(&states, "for", []string{"needs-approval", "action-required", "blocked", "finished"}, "states to wait for")
+	cmd.Flags().StringSliceVar(&states, "for", status.DefaultWaitStates(), "states to wait for")
 	cmd.Flags().BoolVar(&ignoreCritical, "ignore-critical", false, "keep waiting while the severity is critical")
 	cmd.Flags().DurationVar(&timeout, "timeout", 0, "maximum time to wait; 0 waits indefinitely")
 	return cmd

@@ -250,7 +250,7 @@ func (b *backBuilder) saved(n config.Node, mode cluster.Mode) (before, after str
 	}
 	b.Contents[before], b.Contents[e.sha] = now, e.data
 	b.written[n.ID] = e.sha
-	return before, e.sha, plan.Diff{Node: n.ID, Path: n.Properties, Unified: configgen.Diff(n.Properties, now, e.data),
+	return before, e.sha, plan.Diff{Node: n.ID, Host: n.Host, Path: n.Properties, Unified: configgen.Diff(n.Properties, now, e.data),
 		Reasons: []plan.Reason{{Key: "(whole file)", Op: "restore", Reason: reason, Source: e.source}}, Notes: []string{}}, nil
 }
 

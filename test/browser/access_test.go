@@ -40,7 +40,8 @@ func TestPages_AreAccessibleInBothThemes(t *testing.T) {
 		if _, err := chromedp.Call(tab, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}}); err != nil {
 			t.Fatal(err)
 		}
-		for _, path := range []string{"/", "/checks", "/nodes", "/node?id=1", "/plan", "/timeline", "/journal", "/back", "/leave", "/drill", "/report", "/preflight", "/quorum", "/all", "/review", "/readiness"} {
+		for _, path := range []string{"/", "/checks", "/nodes", "/node?id=1", "/plan", "/timeline", "/journal", "/back",
+			"/drill", "/report", "/preflight", "/quorum", "/all", "/review", "/readiness"} {
 			do(t, tab, chromedp.Navigate(s.url(path)))
 			if !evalJS[bool](t, tab, `performance.getEntriesByType("resource").every((r) => r.name.startsWith(location.origin))`) {
 				t.Errorf("%s loads a resource from another origin", path)

@@ -61,7 +61,7 @@ func TestCopiedCommand_FollowsItsFormAndNeverConfirms(t *testing.T) {
 		submit(t, tab, "#approve button")
 	}
 
-	finalize := "migrator advance payments --digest " + open("/leave")
+	finalize := "migrator advance payments --digest " + open("/plan")
 	do(t, tab, chromedp.SendKeys("[name=confirm]", name))
 	expectCommand(t, tab, finalize)
 	do(t, tab, chromedp.Click("#start-later summary"), chromedp.SendKeys("[name=at]", "01"))
@@ -77,7 +77,7 @@ func TestCopiedCommand_FollowsItsFormAndNeverConfirms(t *testing.T) {
 
 	_, err := chromedp.Call(tab, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
 	check(t, err)
-	for _, path := range []string{"/leave", "/drill", "/review"} {
+	for _, path := range []string{"/plan", "/drill", "/review"} {
 		if open(path); evalJS[bool](t, tab, lastCommand+`.checkVisibility()`) {
 			t.Errorf("without JavaScript, %s shows a command that cannot follow its form", path)
 		}

@@ -22,7 +22,8 @@ func TestPhone_ApproveAndRevert(t *testing.T) {
 	do(t, tab, chromedp.Click(`form.approve button`))
 	waitUntil(t, tab, "the controllers are provisioned", offered("load"))
 
-	for _, path := range []string{"/", "/checks", "/nodes", "/node?id=1", "/plan", "/timeline", "/journal", "/back", "/leave", "/drill", "/report", "/preflight", "/quorum", "/all", "/review", "/readiness"} {
+	for _, path := range []string{"/", "/checks", "/nodes", "/node?id=1", "/plan", "/timeline", "/journal", "/back",
+		"/drill", "/report", "/preflight", "/quorum", "/all", "/review", "/readiness"} {
 		do(t, tab, chromedp.Navigate(s.url(path)))
 		if width := evalJS[int](t, tab, `document.documentElement.scrollWidth`); width > 390 {
 			t.Errorf("%s is %d px wide", path, width)

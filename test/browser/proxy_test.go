@@ -27,7 +27,7 @@ var (
 // awaitApproval returns when the migration offers a plan.
 func (v *visitor) awaitApproval(base string) {
 	v.t.Helper()
-	if r := v.get(base + apiPath + "/wait?for=your-turn&timeout=90s"); !strings.Contains(r.body, `"reached":true`) {
+	if r := v.get(base + apiPath + "/wait?for=needs-approval,action-required&timeout=90s"); !strings.Contains(r.body, `"reached":true`) {
 		v.t.Fatalf("no plan is offered: HTTP %d %.500s", r.status, r.body)
 	}
 }
@@ -131,7 +131,7 @@ func TestNginx_ServesEveryLinkFormAndEvent(t *testing.T) {
 					t.Errorf("the crawl did not reach %s", want)
 				}
 			}
-			for _, unlinked := range []string{"/leave", "/proof", "/drill", "/preflight", "/fragment", "/metrics", "/healthz", "/api/v1/openapi.json"} {
+			for _, unlinked := range []string{"/drill", "/preflight", "/fragment", "/metrics", "/healthz", "/api/v1/openapi.json"} {
 				if r := v.get(n.url + unlinked); r.status != http.StatusOK {
 					t.Errorf("%s: HTTP %d", unlinked, r.status)
 				}
@@ -187,8 +187,8 @@ func TestNginx_ServesCommandLine(t *testing.T) {
 	for _, server := range []string{proxied, proxied + "/", s.url(""), s.url(pathPrefix)} {
 		run(server, name, "status", name)
 	}
-	run(proxied, "", "wait", name)
+	run(proxied, "", "migration", "wait", name)
 	run(proxied, "", "pause", name)
-	run(proxied, "pause", "journal", name)
-	run(proxied, "", "evidence", name, "--out", filepath.Join(t.TempDir(), "evidence"))
+	run(proxied, "pause", "migration", "history", name, "--raw")
+	run(proxied, "", "migration", "evidence", name, "--out", filepath.Join(t.TempDir(), "evidence"))
 }

@@ -4,10 +4,12 @@ import (
 	"flag"
 	"fmt"
 	"go/types"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -34,8 +36,22 @@ func sources(t *testing.T) []*packages.Package {
 	return loaded
 }
 
+// The documents have many more fields than the manual shows, so `make update` does not extend this
+// list. Add a field or a value when you document it.
 func TestReleased_JSON(t *testing.T) {
-	Check(t, "testdata/json.txt", describeJSON(sources(t)), *update)
+	manual := Manual(t)
+	for _, item := range CheckKept(t, "testdata/json.txt", describeJSON(sources(t))) {
+		words := strings.Fields(strings.Replace(item, " = ", " ", 1))
+		if name := strings.Trim(words[1], `"`); !regexp.MustCompile(`\b` + regexp.QuoteMeta(name) + `\b`).MatchString(manual) {
+			t.Errorf("testdata/json.txt lists %q, but the manual does not show %s", item, name)
+		}
+	}
+}
+
+// The fixtures do not contain every kind of journal entry.
+func TestReleased_StoredFields(t *testing.T) {
+	stored := describeTypes(sources(t), "evidence.Pack", "record.Body")
+	Check(t, "testdata/stored.txt", slices.Sorted(maps.Keys(stored.lines)), *update)
 }
 
 func TestReleased_Keys(t *testing.T) {

@@ -16,23 +16,31 @@ import (
 // encoders write their last argument as a JSON document for users.
 var encoders = []string{"printJSON", "answer", "sendValue", "c.JSON"}
 
-// otherDocuments need no encoder: webhooks, evidence, journal entries, requests and errors.
-var otherDocuments = []string{"notify.Message", "evidence.Pack", "record.Body", "httpapi.order", "httpapi.fleetApproval", "httpapi.fleetSelection", "httpapi.problem"}
+// otherDocuments need no encoder: webhooks, requests and errors.
+var otherDocuments = []string{"notify.Message", "httpapi.order", "httpapi.fleetApproval", "httpapi.fleetSelection", "httpapi.problem"}
 
 // schema is a set of lines: "document TYPE", "TYPE FIELD TYPE" and "TYPE = VALUE".
 type schema struct {
 	lines, visited map[string]bool
 }
 
-// describeJSON reads types rather than samples, so that it also finds rare fields and values.
-func describeJSON(sources []*packages.Package) []string {
+// describeTypes reads types rather than samples, so that it also finds rare fields and values.
+func describeTypes(sources []*packages.Package, names ...string) schema {
 	s := schema{map[string]bool{}, map[string]bool{}}
 	for _, p := range sources {
 		for _, name := range p.Types.Scope().Names() {
-			if slices.Contains(otherDocuments, p.Name+"."+name) {
+			if slices.Contains(names, p.Name+"."+name) {
 				s.lines["document "+s.describe(p.Types.Scope().Lookup(name).Type(), "")] = true
 			}
 		}
+	}
+	return s
+}
+
+// describeJSON describes every document that users send or receive.
+func describeJSON(sources []*packages.Package) []string {
+	s := describeTypes(sources, otherDocuments...)
+	for _, p := range sources {
 		for _, file := range p.Syntax {
 			for node := range ast.Preorder(file) {
 				if call, ok := node.(*ast.CallExpr); ok && slices.Contains(encoders, types.ExprString(call.Fun)) && len(call.Args) > 1 {

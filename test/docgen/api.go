@@ -39,7 +39,7 @@ func API(description []byte) (string, error) {
 	if err := json.Unmarshal(description, &doc); err != nil {
 		return "", fmt.Errorf("read the description of the API: %w", err)
 	}
-	p := newPage("API", "The HTTP API offers everything that the dashboard and the CLI do, at the same address. `GET /api/v1/openapi.json` describes every response in full (OpenAPI 3.1). Fields may be added but are never removed.")
+	p := newPage("API", "The HTTP API offers everything that the dashboard and the CLI do, at the same address. `GET /api/v1/openapi.json` describes every response in full (OpenAPI 3.1). [Compatibility](compatibility.md) states which fields are stable.")
 	p.code("sh", "curl -s -H \"Authorization: Bearer $MIGRATOR_TOKEN\" http://127.0.0.1:8420/api/v1/migrations/payments | jq .story")
 	p.paragraph("- If the service uses tokens, every request except `/healthz` needs one, either as shown above or as the HTTP Basic password with any user name. Use a viewer's token for read-only clients.\n" +
 		"- Responses have an `ETag`. Send it in `If-None-Match` to avoid receiving unchanged data.\n" +

@@ -214,7 +214,7 @@ func (r *chartRun) awaitPreflight() {
 func (r *chartRun) export(more ...string) (string, error) {
 	r.kubectl("exec", "migrator-0", "--", "rm", "-rf", podChart)
 	r.kubectl("cp", r.chart, "migrator-0:"+podChart)
-	return r.cli(append([]string{"export", "--config", r.config, "--format", "helm", "--chart", podChart}, more...)...)
+	return r.cli(append([]string{"migration", "export", "--config", r.config, "--format", "helm", "--chart", podChart}, more...)...)
 }
 
 // checkExport has the verification find an unplanned config, before any broker has been stopped.

@@ -130,7 +130,7 @@ func (m *hostCluster) driveWith(limit time.Duration, done func(status.Status) bo
 		case done(s):
 			return true
 		case strings.Contains(s.Story.ToDo, "--gate "+gates.ISRWithout): // a race in Kafka can cause this in any revert
-			m.t.Log(m.tryMigrator("advance", "payments", "--accept", gates.ISRWithout, "--reason", "two leaders cannot change their ISRs"))
+			m.t.Log(m.tryMigrator("gate", "override", "payments", "--gate", gates.ISRWithout, "--reason", "two leaders cannot change their ISRs"))
 		case m.restartFrozenLeader(s):
 		case s.RunStatus == status.Blocked:
 			blocked(s)

@@ -60,7 +60,8 @@ func (m packagedService) finish(t *testing.T, check func(status.Status)) {
 		return s.RunStatus == status.Finished
 	})
 	assertCanaryIntact(t, end)
-	m.on("ops", "/usr/bin/migrator evidence payments --out /root/evidence", "cd /root/evidence", "sha256sum --check --quiet SHA256SUMS")
+	m.on("ops", "/usr/bin/migrator migration evidence payments --out /root/evidence",
+		"cd /root/evidence", "sha256sum --check --quiet SHA256SUMS")
 }
 
 func TestDeb_UpgradesAServiceInTheMiddleOfASoak(t *testing.T) {

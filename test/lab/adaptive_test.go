@@ -35,7 +35,7 @@ func TestAdaptive_TwelveBrokersAgainstOneAtATime(t *testing.T) {
 		op.start()
 		op.drive(15*time.Minute, reverted)
 		op.isPlainZooKeeper(originals)
-		_, history, _ := op.ask("history", op.name, "--all")
+		_, history, _ := op.ask("migration", "history", op.name, "--all")
 		t.Log(history)
 	})
 	t.Run("node", func(t *testing.T) {

@@ -123,7 +123,7 @@ func observedFact[T any](op *operator, field string) T {
 
 func (op *operator) compareMetadata() (exit int, audit gates.Audit) {
 	op.t.Helper()
-	exit, out, errs := op.ask("compare", op.name, "--json")
+	exit, out, errs := op.ask("migration", "compare", op.name, "--json")
 	op.t.Logf("compare exited %d: %s", exit, errs)
 	return exit, decodeAs[gates.Audit](op.t, out)
 }

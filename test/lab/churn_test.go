@@ -82,7 +82,7 @@ func TestSoak_FinishesUnderChurnAndRestartsAndFindsAnEditedZnode(t *testing.T) {
 	if restarts < 2 || !recorded {
 		t.Errorf("%d restarts; the journal has that of broker 1: %t", restarts, recorded)
 	}
-	if exit, out, errs := op.ask("compare", op.name); exit != 0 {
+	if exit, out, errs := op.ask("migration", "compare", op.name); exit != 0 {
 		t.Errorf("compare under churn exited %d: %s%s", exit, out, errs)
 	}
 

@@ -29,7 +29,8 @@ func TestClientProperties_AreSufficient(t *testing.T) {
 			if out, err := c.Tool(t.Context(), "1", argv[0], argv[1:]...); err != nil {
 				t.Fatalf("the Kafka tool failed: %v\n%s", err, out)
 			}
-			exit, stdout, errs := runMigrator(t.Context(), t, "init", "--zookeeper", c.ZooKeeperConnect(), "--command-config", s.client, "--out", "-")
+			exit, stdout, errs := runMigrator(t.Context(), t, "init", "--zookeeper", c.ZooKeeperConnect(),
+				"--command-config", s.client, "--out", "-")
 			if exit != 0 || !strings.Contains(stdout, "      client_properties: ") || strings.Contains(stdout+errs, "-secret") {
 				t.Errorf("init exits %d:\n%s%s", exit, stdout, errs)
 			}

@@ -293,8 +293,8 @@ func (op *operator) showsTheEdge(p partition) int {
 			s = op.status()
 			return s.Epochs != nil && s.Epochs.Margin != nil && *s.Epochs.Margin == margin
 		})
-		if s.Revert.Safe == nil || !*s.Revert.Safe || mentionsAll(s.Revert.Why, "/controller_epoch") != (margin < 0) {
-			op.t.Errorf("at margin %d the way back is safe %v, why %q; want it safe, with /controller_epoch raised only below 0", margin, s.Revert.Safe, s.Revert.Why)
+		if s.Revert.Availability != status.RevertAvailable || mentionsAll(s.Revert.Why, "/controller_epoch") != (margin < 0) {
+			op.t.Errorf("at margin %d the revert is %+v; want it available, with /controller_epoch raised only below 0", margin, s.Revert)
 		}
 	}
 	return before.ZooKeeper

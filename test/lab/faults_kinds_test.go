@@ -172,7 +172,7 @@ func operatorCommands() []operatorCommand {
 		{"reload", func(k *campaign) func() { k.signal(syscall.SIGHUP); return func() {} }},
 		{"lose the next stop command", func(k *campaign) func() { k.stops.loseNext(); return func() {} }},
 	}
-	for _, verb := range []string{"resume", "drill", "withdraw", "retry"} { // mostly untimely
+	for _, verb := range []string{"resume", "migration drill", "migration withdraw", "retry"} { // mostly untimely
 		commands = append(commands, operatorCommand{verb, func(k *campaign) func() { k.command(verb); return func() {} }})
 	}
 	return commands
@@ -184,7 +184,7 @@ func (k *campaign) pausePlan() func() {
 		return func() {}
 	}
 	end := k.history.beginPause()
-	if exit := k.command("drill"); exit != 3 {
+	if exit := k.command("migration drill"); exit != 3 {
 		k.t.Errorf("drill exited %d during a pause, want 3", exit)
 	}
 	return func() {

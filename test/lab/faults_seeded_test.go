@@ -46,7 +46,7 @@ func TestSeededFaults_MigrationAndRevertLoseNothing(t *testing.T) {
 	defer k.history.check(t, k.stops)
 
 	k.runUntil("finalize is offered", offers("finalize"))
-	k.runUntil("a manual drill starts", func(s status.Status) bool { return offers("finalize")(s) && k.command("drill") == 0 })
+	k.runUntil("a manual drill starts", func(s status.Status) bool { return offers("finalize")(s) && k.command("migration drill") == 0 })
 	k.runUntil("the manual drill ends", func(s status.Status) bool { return offers("finalize")(s) })
 	for slices.ContainsFunc(k.faults.left, func(f fault) bool { return f.target == controllers }) {
 		k.playRound(k.status(), func(f fault) bool { return f.target == controllers }) // the revert removes them
@@ -180,7 +180,7 @@ func (k *campaign) playRound(s status.Status, fits func(fault) bool) {
 // command runs an operator command, which the service may accept or refuse.
 func (k *campaign) command(verb string, flags ...string) int {
 	k.t.Helper()
-	exit, out, errs := k.ask(append([]string{verb, k.name}, flags...)...)
+	exit, out, errs := k.ask(slices.Concat(strings.Fields(verb), []string{k.name}, flags)...)
 	k.logf("%s exited %d: %.200q", verb, exit, out+errs)
 	if exit != 0 && exit != 3 && exit != 4 {
 		k.t.Errorf("%s exited %d, want 0, 3 or 4: %s%s", verb, exit, out, errs)
@@ -199,7 +199,7 @@ func (k *campaign) approve(s status.Status) {
 	}
 	if k.command("advance", "--digest", s.Plan.Digest, "--at", time.Now().Add(time.Hour).Format(time.RFC3339)) == 0 {
 		k.withdrawPlan = ""
-		k.must("withdraw", k.name)
+		k.must("migration", "withdraw", k.name)
 		k.until("the plan is no longer scheduled", time.Minute, func() bool { return k.status().Scheduled == nil })
 	}
 }
@@ -221,7 +221,7 @@ func (k *campaign) repair(s status.Status) {
 		k.restartManually(s.Step.Batch...)
 	case s.Story.Act != nil && s.Story.Act.Verb == "accept" && keepsFailing(s, gates.ISRWithout):
 		// A race in Kafka can freeze a leader's ISRs in any revert, and the status then asks for this.
-		k.command("advance", "--accept", gates.ISRWithout, "--reason", "a leader cannot change its ISRs")
+		k.command("gate override", "--gate", gates.ISRWithout, "--reason", "a leader cannot change its ISRs")
 		k.lastRepair = time.Now()
 	case s.RunStatus == status.Blocked && !s.Blocked.Automatic:
 		// Every fault here heals. What is left for an operator is a stop or a drill that the fault has spoiled.

@@ -102,7 +102,7 @@ func (op *operator) refusesFinalize(s status.Status, old string) {
 func (op *operator) leavesEvidence() {
 	op.t.Helper()
 	dir := filepath.Join(op.t.TempDir(), "evidence")
-	if exit, out, errs := op.run("evidence", op.name, "--out", dir); exit != 0 {
+	if exit, out, errs := op.run("migration", "evidence", op.name, "--out", dir); exit != 0 {
 		op.t.Fatalf("evidence exited %d: %s%s", exit, out, errs)
 	}
 	raw, err := os.ReadFile(filepath.Join(dir, "evidence.json"))

@@ -49,7 +49,7 @@ func TestRevert_AFrozenISRBesideALostBroker(t *testing.T) {
 		t.Fatal(err)
 	}
 	op.until("broker 3 is accepted as lost", time.Minute, func() bool {
-		exit, _, _ := op.run("advance", op.name, "--accept", "broker-3", "--reason", "its host has failed")
+		exit, _, _ := op.run("node", "declare-lost", op.name, "--node", "3", "--reason", "its host has failed")
 		return exit == 0
 	})
 	op.armFrozenISRs(live)

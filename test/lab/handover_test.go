@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -48,7 +49,7 @@ func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
 	op := newOperatorOf(t, c, "lab", yaml)
 	mustRun := func(args ...string) string {
 		t.Helper()
-		if args[0] != "export" {
+		if !slices.Contains(args, "export") {
 			args = append(args, "--server", "http://"+op.listen)
 		}
 		exit, out, complaint := runMigratorWith(t.Context(), t, op.env, args...)
@@ -70,8 +71,8 @@ func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
 		mustRun("retry")
 		op.until("the retry has begun", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
 	}
-	mustRun("export", "--config", config, "--phase", "load", "--format", "ansible", "--out", dir+"/host_vars")
-	before := mustRun("export", "--config", config)
+	mustRun("migration", "export", "--config", config, "--phase", "load", "--format", "ansible", "--out", dir+"/host_vars")
+	before := mustRun("migration", "export", "--config", config)
 
 	for _, node := range []string{"3002", "2"} {
 		blocked(plan.Write, "write-"+node)
@@ -87,14 +88,14 @@ func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
 	if err := os.RemoveAll(dir + "/host_vars"); err != nil {
 		t.Fatal(err)
 	}
-	mustRun("export", "--config", config, "--format", "ansible", "--out", dir+"/host_vars")
+	mustRun("migration", "export", "--config", config, "--format", "ansible", "--out", dir+"/host_vars")
 	retry()
 	op.drive(3*time.Minute, finished)
 	if thawed, _ := os.ReadFile(dir + "/thawed"); string(thawed) != "finalize\n" {
 		t.Errorf("the last thaw was that of %q", thawed)
 	}
 
-	mustRun("export", "--config", config, "--format", "hiera", "--out", dir+"/hiera")
+	mustRun("migration", "export", "--config", config, "--format", "hiera", "--out", dir+"/hiera")
 	write("hiera/common.yaml", "kafka_secrets::plugin_password: "+secret+"\n")
 	hierarchy := write("hiera.yaml", fmt.Sprintf(":backends: [yaml]\n:hierarchy: [127.0.0.1, common]\n:yaml:\n  :datadir: %s/hiera\n", dir))
 	looked, err := exec.CommandContext(t.Context(), "hiera", "--config", hierarchy, "--format", "json", "migrator::nodes").Output()

@@ -178,7 +178,7 @@ func TestLargeMetadata_MigratesDrillsComparesAndReverts(t *testing.T) {
 	t.Logf("figure: the canary: %s", client)
 	logTakeovers(t, c, estimate)
 
-	if exit, out, errs := op.ask("compare", op.name); exit != 0 {
+	if exit, out, errs := op.ask("migration", "compare", op.name); exit != 0 {
 		t.Errorf("compare exited %d: %s%s", exit, out, errs)
 	}
 	op.approveRevert()

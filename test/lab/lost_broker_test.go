@@ -29,9 +29,8 @@ func TestForwardAndBackWithABrokerLostForGood(t *testing.T) {
 	op.untilModes(cluster.KRaft, 1)
 	op.rests()
 	dead := op.inMode(cluster.ZKMigrating)[1]
-	name := fmt.Sprintf("broker-%d", dead)
 
-	if exit, out, errs := op.run("advance", op.name, "--accept", name, "--reason", "it runs"); exit != 3 {
+	if exit, out, errs := op.run("node", "declare-lost", op.name, "--node", fmt.Sprint(dead), "--reason", "it runs"); exit != 3 {
 		t.Errorf("a broker that runs was accepted as lost, exit %d: %s%s", exit, out, errs)
 	}
 	if err := c.Kill(t.Context(), strconv.Itoa(int(dead))); err != nil {
@@ -77,7 +76,7 @@ func (op *operator) acceptsUnavailable(s status.Status) {
 	op.t.Helper()
 	for _, g := range s.Gates {
 		if g.Verdict == "fail" && (g.Name == gates.ISRWithout || g.Name == gates.NoOffline) && len(g.Subjects) > 0 {
-			op.run("advance", op.name, "--accept", g.Name, "--reason", "one replica is lost")
+			op.run("gate", "override", op.name, "--gate", g.Name, "--reason", "one replica is lost")
 		}
 	}
 }

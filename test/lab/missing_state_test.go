@@ -33,7 +33,7 @@ func TestMissingState_OfATopicCreatedDuringTheTakeoverIsCreated(t *testing.T) {
 		t.Fatalf("pause exited %d: %s%s", exit, out, errs)
 	}
 	op.until("the plan is paused after the metadata migration", 2*time.Minute, func() bool {
-		exit, _, _ := op.ask("compare", op.name)
+		exit, _, _ := op.ask("migration", "compare", op.name)
 		return exit == 0 && op.status().RunStatus == status.Paused
 	})
 	zk := connectZooKeeper(t, c)
@@ -49,7 +49,7 @@ func TestMissingState_OfATopicCreatedDuringTheTakeoverIsCreated(t *testing.T) {
 	if !op.repaired("ledger-0") {
 		t.Error("the journal does not have the repair")
 	}
-	if exit, out, errs := op.ask("compare", op.name); exit != 0 {
+	if exit, out, errs := op.ask("migration", "compare", op.name); exit != 0 {
 		t.Errorf("compare exited %d: %s%s", exit, out, errs)
 	}
 }
@@ -94,7 +94,7 @@ func TestMissingState_AfterAControllerCrashNoLongerFailsEveryFullSync(t *testing
 	op.until("the next plan is offered again", 3*time.Minute, func() bool { return offers("hybrid")(op.status()) })
 	t.Logf("dual write resumed after %s", time.Since(begun))
 	k.verifyTopics()
-	if exit, out, errs := op.ask("compare", op.name); exit != 0 {
+	if exit, out, errs := op.ask("migration", "compare", op.name); exit != 0 {
 		t.Errorf("compare exited %d: %s%s", exit, out, errs)
 	}
 }

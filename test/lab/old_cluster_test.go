@@ -105,12 +105,12 @@ func (tr upgrader) dropTopicID() {
 
 func (tr upgrader) repairs() {
 	tr.t.Helper()
-	exit, out, errs := tr.run("repair", tr.name)
+	exit, out, errs := tr.run("migration", "repair", tr.name)
 	digest := regexp.MustCompile(`--digest (\w+)`).FindStringSubmatch(out + errs)
 	if tr.t.Log(out, errs); exit != 4 || digest == nil {
 		tr.t.Fatalf("repair without an approval exited %d", exit)
 	}
-	tr.t.Log(tr.must("repair", tr.name, "--digest", digest[1]))
+	tr.t.Log(tr.must("migration", "repair", tr.name, "--digest", digest[1]))
 }
 
 func (op *operator) preflightBlocks(want ...string) {
@@ -161,7 +161,7 @@ func TestOldCluster_28KeepsItsAddressesAndTopicIDs(t *testing.T) {
 		tr.repairs()
 	}
 	tr.drive(10*time.Minute, finished)
-	t.Log(tr.must("history", tr.name))
+	t.Log(tr.must("migration", "history", tr.name))
 	if now, id := tr.seenByClients(); !slices.Equal(now, addresses) || id != topicID {
 		t.Errorf("clients saw %v and topic ID %s, and now see %v and %s", addresses, topicID, now, id)
 	}

@@ -153,12 +153,12 @@ func (oc *onCall) survives(where string, o outage) {
 			return slices.ContainsFunc(oc.prometheus.Firing("critical"), func(a promtest.Alert) bool { return a.Name == "MigratorCritical" })
 		},
 	})
-	for _, args := range [][]string{{"status", oc.name, "--exit-code"}, {"wait", oc.name, "--for", "working"}} {
+	for _, args := range [][]string{{"status", oc.name, "--exit-code"}, {"migration", "wait", oc.name, "--for", "running"}} {
 		exit, out, errs := oc.ask(args...)
 		if exit != 3 {
 			oc.t.Errorf("%v exited %d, want 3:\n%s%s", args, exit, out, errs)
 		}
-		if args[0] == "wait" {
+		if args[1] == "wait" {
 			oc.t.Log("\n" + out)
 		}
 	}

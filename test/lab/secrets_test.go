@@ -148,12 +148,13 @@ func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
 		show("revert", "payments", "--to", to, "--server", "http://"+op.listen)
 	}
 	show("plan", "payments", "--config", op.config, "--revert", "initial", "--runbook")
-	show("evidence", "payments", "--out", filepath.Join(dir, "evidence"), "--server", "http://"+op.listen)
+	show("migration", "evidence", "payments", "--out", filepath.Join(dir, "evidence"), "--server", "http://"+op.listen)
 	if err := serve.Process.Kill(); err != nil {
 		t.Fatal(err)
 	}
 	_ = serve.Wait() // it says "signal: killed"
-	show("rehearse", "--config", op.config, "--data", op.data, "--to", "load", "--gate-timeout", "20s", "--out", filepath.Join(dir, "evidence", "rehearsal"), "--verbose")
+	show("rehearse", "--config", op.config, "--data", op.data, "--to", "load", "--gate-timeout", "20s",
+		"--out", filepath.Join(dir, "evidence", "rehearsal"), "--verbose")
 
 	emitted := map[string]string{"commands, API and pages": shown.String(), "the service's log": string(*said), "junit": read(t, junit), "the journal": read(t, filepath.Join(op.data, "journal.db"))}
 	if _, err := os.Stat(filepath.Join(dir, "evidence", "rehearsal", "rehearsal.json")); err != nil {
@@ -189,7 +190,8 @@ func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
 // look keeps what every command, route and page of the service answers now.
 func (op *operator) look(into io.Writer) {
 	op.t.Helper()
-	for _, args := range [][]string{{"status", op.name, "--all"}, {"status", op.name, "--json"}, {"journal", op.name}, {"journal", op.name, "--json"}} {
+	for _, args := range [][]string{{"status", op.name, "--all"}, {"status", op.name, "--json"},
+		{"migration", "history", op.name, "--raw"}, {"migration", "history", op.name, "--json"}} {
 		exit, out, errs := op.ask(args...)
 		fmt.Fprintf(into, "$ %v exits %d\n%s%s\n", args, exit, out, errs)
 	}

@@ -257,8 +257,8 @@ func TestUpgrade_AfterFinalizeWithZooKeeperOff(t *testing.T) {
 	write(t, tr.config, tr.c.MigrationsYAML(withKafka4Upgrade(t, y, "")))
 	tr.start()
 	tr.driveUntilOffered(catalog.Features)
-	if exit, out, errs := tr.run("advance", tr.name, "--skip", catalog.Features); exit != 0 {
-		t.Fatalf("--skip exited %d: %s%s", exit, out, errs)
+	if exit, out, errs := tr.run("migration", "skip", tr.name, "--plan", catalog.Features); exit != 0 {
+		t.Fatalf("skip exited %d: %s%s", exit, out, errs)
 	}
 	if s := tr.drive(time.Minute, finished); s.Revert.Software != lab.DefaultVersion {
 		t.Errorf("unexpected revert target after skipping the features plan: %+v", s.Revert)

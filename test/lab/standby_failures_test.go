@@ -211,7 +211,8 @@ func (f *failover) rejectRivals(former *operator) {
 	if f.signal(syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}
-	if exit, out, errs := runMigratorWith(t.Context(), t, nil, "take-over", "--data", t.TempDir(), "--mirror", silent, "--config", f.config); exit != 3 || !strings.Contains(out+errs, holder) {
+	if exit, out, errs := runMigratorWith(t.Context(), t, nil, "service", "take-over", "--data", t.TempDir(),
+		"--mirror", silent, "--config", f.config); exit != 3 || !strings.Contains(out+errs, holder) {
 		t.Errorf("take-over beside a lock holder exited %d: %s%s", exit, out, errs)
 	}
 

@@ -34,11 +34,12 @@ func TestStandby_RestartsTheStoppedBrokerAndKeepsTheSoak(t *testing.T) {
 	first.dies(death{orchestrate.AfterEffect, plan.Stop})
 
 	second := first.standby()
-	if exit, out, errs := runMigratorWith(t.Context(), t, nil, "take-over", "--data", t.TempDir(), "--mirror", first.mirror); exit != 3 {
+	if exit, out, errs := runMigratorWith(t.Context(), t, nil, "service", "take-over", "--data", t.TempDir(),
+		"--mirror", first.mirror); exit != 3 {
 		t.Errorf("take-over from a running service exited %d: %s%s", exit, out, errs)
 	}
 	offered := first.drive(time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval })
-	_, before, _ := first.run("journal", "payments", "--json")
+	_, before, _ := first.run("migration", "history", "payments", "--json")
 	first.advance(offered)
 	first.until("the service has died with a broker stopped", time.Minute, func() bool { return first.died(0) })
 	lost := first.loseData()
@@ -72,7 +73,8 @@ func TestStandby_RestartsTheStoppedBrokerAndKeepsTheSoak(t *testing.T) {
 	}
 	third.drive(5*time.Minute, finished)
 	third.leavesEvidence()
-	if _, after, _ := third.run("journal", "payments", "--json"); len(before) < 1000 || !strings.HasPrefix(after, before[:len(before)-100]) {
+	_, after, _ := third.run("migration", "history", "payments", "--json")
+	if len(before) < 1000 || !strings.HasPrefix(after, before[:len(before)-100]) {
 		t.Errorf("the last journal does not begin with the first:\n%.500s\n%.500s", before, after)
 	}
 }

@@ -2,6 +2,7 @@ package lab_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"testing"
@@ -14,6 +15,7 @@ import (
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/lab"
+	"migrator/internal/server/client"
 )
 
 // Broker 3 returns during a revert that was approved without it, and broker 4 appears. That one
@@ -60,12 +62,12 @@ func TestOverrides_EndBeforeARevertThatABrokerMisses(t *testing.T) {
 	op.must("resume", op.name)
 	for _, gate := range overridden {
 		op.showsGate(gate, "fail", "")
-		accept := []string{"advance", op.name, "--accept", gate, "--reason", "one restart", "--digest"}
 		before := len(op.status().Overrides)
-		if exit, out, errs := op.run(append(accept, "wrong")...); exit != 3 || len(op.status().Overrides) != before {
-			t.Fatalf("a wrong digest exited %d, with the overrides %+v: %s%s", exit, op.status().Overrides, out, errs)
+		err := op.client.Advance(t.Context(), op.name, client.Command{Accept: gate, Reason: "one restart", Digest: "wrong"})
+		if refusal, refused := errors.AsType[*client.Refusal](err); !refused || refusal.Exit != 3 || len(op.status().Overrides) != before {
+			t.Fatalf("a wrong digest returned %v, with the overrides %+v", err, op.status().Overrides)
 		}
-		op.must(append(accept, op.status().Plan.Digest)...)
+		op.must("gate", "override", op.name, "--gate", gate, "--reason", "one restart")
 	}
 	t.Log(op.must("gate", "list", op.name))
 	op.untilModes(cluster.KRaft, 2)

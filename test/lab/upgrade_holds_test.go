@@ -135,7 +135,7 @@ func TestUpgradeHolds_EachHasAWayOn(t *testing.T) {
 	if levels := tr.requestLogLevels(); !slices.Equal(levels, []string{"INFO"}) {
 		t.Errorf("during the watch, the levels are %v", levels)
 	}
-	tr.must("abandon", tr.name, "--reason", "billing needs a new library")
+	tr.must("migration", "abandon", tr.name, "--reason", "billing needs a new library")
 	tr.driveUntilOffered(catalog.Upgrade)
 	if levels := tr.requestLogLevels(); !slices.Equal(levels, []string{"WARN"}) {
 		t.Errorf("after abandon, the levels are %v", levels)
@@ -148,7 +148,7 @@ func TestUpgradeHolds_EachHasAWayOn(t *testing.T) {
 	stopClient()
 	tr.blockedBy(plan.Roll, "UnsupportedClassVersionError")
 	java.use(t, "")
-	if exit, out, errs := tr.run("abandon", tr.name); exit != 3 {
+	if exit, out, errs := tr.run("migration", "abandon", tr.name); exit != 3 {
 		t.Errorf("abandon with a stopped node exited %d: %s%s", exit, out, errs)
 	}
 	// From here on, 4.x finds no logging configuration on broker 2.
@@ -164,11 +164,11 @@ func TestUpgradeHolds_EachHasAWayOn(t *testing.T) {
 	if conditions := tr.status().Conditions; !slices.ContainsFunc(conditions, func(c status.Condition) bool { return c.ID == status.ZooKeeperDown }) {
 		t.Errorf("the conditions are %+v", conditions)
 	}
-	tr.must("advance", tr.name, "--skip", catalog.Features)
+	tr.must("migration", "skip", tr.name, "--plan", catalog.Features)
 	tr.drive(time.Minute, func(s status.Status) bool { return s.Skippable() == catalog.DynamicQuorum })
-	tr.must("advance", tr.name, "--skip", catalog.DynamicQuorum)
+	tr.must("migration", "skip", tr.name, "--plan", catalog.DynamicQuorum)
 	if s := tr.drive(5*time.Minute, finished); s.Revert.Software != lab.DefaultVersion {
 		t.Errorf("a feature was raised: %+v", s.Revert)
 	}
-	t.Log(tr.must("history", tr.name))
+	t.Log(tr.must("migration", "history", tr.name))
 }

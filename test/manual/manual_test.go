@@ -50,11 +50,7 @@ func TestLinks_Resolve(t *testing.T) {
 }
 
 func TestReferencedPages_Exist(t *testing.T) {
-	// Released packages, messages and configuration files name these too.
 	named := map[string]string{}
-	for _, name := range []string{"first-hour", "journey", "kafka-alerts", "prepare", "reverse-proxy", "secured", "zookeeper-upgrade"} {
-		named["docs/"+name+".md"] = "a release"
-	}
 	page := regexp.MustCompile(`docs/[a-z/-]+\.md`)
 	for _, top := range []string{"cmd", "internal", "web", "deploy", "docs/examples", "docs/ci", "migrations.yaml"} {
 		err := fs.WalkDir(os.DirFS(root), top, func(file string, d fs.DirEntry, err error) error {

@@ -239,7 +239,7 @@ func (s *session) serve(location string) {
 		case <-timeout:
 			s.t.Fatalf("%s: the service did not offer a plan within three minutes", location)
 		case <-ticker.C:
-			resp, err := http.Get("http://" + s.server + "/api/v1/migrations/" + s.cluster.Name + "/wait?for=your-turn&timeout=30s")
+			resp, err := http.Get("http://" + s.server + "/api/v1/migrations/" + s.cluster.Name + "/wait?for=needs-approval,action-required&timeout=30s")
 			if err != nil {
 				continue // not listening yet
 			}

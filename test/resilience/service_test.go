@@ -132,7 +132,7 @@ func (r *running) get(path string) *httptest.ResponseRecorder {
 func (r *running) renderAll(name string) {
 	r.t.Helper()
 	paths := []string{"/api/v1/migrations/" + name, "/api/v1/migrations/" + name + "/facts", "/api/v1/migrations/" + name + "/series", "/metrics", "/all", "/review", "/readiness"}
-	for _, page := range []string{"/", "/fragment", "/checks", "/nodes", "/plan", "/leave", "/drill", "/preflight", "/timeline"} {
+	for _, page := range []string{"/", "/fragment", "/checks", "/nodes", "/plan", "/drill", "/preflight", "/timeline"} {
 		paths = append(paths, page+"?name="+name)
 	}
 	r.render(paths...)

@@ -175,7 +175,8 @@ func TestIncidents_RecordOnlyWhatWasObserved(t *testing.T) {
 			f.restart().awaitPoll()
 			headlinesOf(f)
 			f.reach(isOffered("finalize"))
-			if page := rendered(f.t, "plan-page", web.NewPlanPage(f.m.Status(), "/leave", nil, time.Now())); !strings.Contains(page, "ago: The properties file of broker 3") {
+			page := rendered(f.t, "plan-page", web.NewPlanPage(f.m.Status(), "/plan", nil, time.Now()))
+			if !strings.Contains(page, "ago: The properties file of broker 3") {
 				f.t.Error("the Finalize page omits the incident")
 			}
 		},

@@ -33,7 +33,8 @@ func TestUpgrade_EachPlanHasDashboardControlsAndRunbook(t *testing.T) {
 		} {
 			s := tr.reachUnblocked(isOffered(tt.plan))
 			var shown bytes.Buffer
-			if err := errors.Join(dashboard.Whole(&shown, web.NewView(&s, web.Recent{}, nil, time.Now())), dashboard.Draw(&shown, "plan-page", web.NewPlanPage(s, "/leave", nil, time.Now()))); err != nil {
+			if err := errors.Join(dashboard.Whole(&shown, web.NewView(&s, web.Recent{}, nil, time.Now())),
+				dashboard.Draw(&shown, "plan-page", web.NewPlanPage(s, "/plan", nil, time.Now()))); err != nil {
 				tr.t.Fatal(err)
 			}
 			for _, control := range []string{revert, name, skip} {

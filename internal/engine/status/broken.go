@@ -55,9 +55,9 @@ func brokenJournal(in *Input, _ []Problem) []Problem {
 func Broken(name string, phase cluster.Phase, seq uint64, f Failure) Status {
 	c := f.problem()
 	s := Status{Name: name, Seq: seq, RunStatus: Blocked, Problems: []Problem{c}, Headline: c.Headline, Detail: "blocked: " + c.Cause, Next: c.Action, Since: stamp(f.At),
-		Story:   Story{State: StoryStopped, Problem: c.ID, Headline: c.Headline, Why: c.Cause, ToDo: c.Action, Since: stamp(f.At), Causes: []Cause{}},
+		Story:   Story{State: StoryStopped, Problem: c.ID, Headline: c.Headline, Why: c.Cause, ToDo: c.Action, Since: stamp(f.At)},
 		Blocked: &Reason{What: c.Cause, ToDo: c.Action, At: f.At, Journal: true},
-		Revert:  Revert{Availability: RevertUnknown, Unknown: true, Why: "unknown until the service runs this migration again", Routes: []string{}},
+		Revert:  Revert{Availability: RevertUnknown, Unknown: true, Why: "unknown until the service runs this migration again"},
 		Manual:  []Errand{}, Gates: []Gate{}, Nodes: []Node{}}
 	s.Severity, s.Conditions = conditionsOf(s.Problems)
 	if phase != "" {

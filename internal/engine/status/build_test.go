@@ -279,7 +279,7 @@ func TestTheEpochMarginCountsEveryPartition(t *testing.T) {
 func TestThereIsNoWayBackAfterTheEnd(t *testing.T) {
 	in := resting()
 	in.State.Phase = cluster.Finalize
-	if r := Build(in).Revert; r.Possible || r.Safe == nil || *r.Safe || len(r.Routes) > 0 {
+	if r := Build(in).Revert; r.Possible || r.Safe == nil || *r.Safe {
 		t.Errorf("revert %+v after POST_MIGRATION", r)
 	}
 	in.State.Phase = ""

@@ -208,11 +208,11 @@ type Revert struct {
 	Temporary    bool            `json:"temporary,omitempty"` // unknown, but nothing has made the migration irreversible
 	Targets      []cluster.Phase `json:"targets,omitempty"`
 
-	Possible bool     `json:"possible"`
-	Unknown  bool     `json:"unknown"` // not known at this moment, such as while a node restarts
-	Safe     *bool    `json:"safe"`
-	Why      string   `json:"why"`
-	Routes   []string `json:"routes"`
+	Why string `json:"why"`
+	// Possible, Unknown and Safe are the inputs of Availability. Only the service has them.
+	Possible bool  `json:"-"`
+	Unknown  bool  `json:"-"` // not known at this moment, such as while a node restarts
+	Safe     *bool `json:"-"`
 	// NeedsQuorum: the metadata is in KRaft, so a revert waits for a working controller quorum.
 	NeedsQuorum bool `json:"needs_quorum,omitempty"`
 	// Software is the version of Kafka that `revert --to software` leads back to now.
@@ -259,7 +259,7 @@ type Plan struct {
 	BeyondGuide []string `json:"beyond_guide"`
 	// Choices are set only by `migrator plan`.
 	Choices []planner.Choice `json:"batch_choices,omitempty"`
-	// Summary is what an operator reads before an approval. The service of release 1.1 sends none.
+	// Summary is what an operator reads before an approval.
 	Summary *PlanSummary `json:"summary,omitempty"`
 	// ExpectedSeconds is the duration of the whole plan with its soak, without waits that have no estimate.
 	ExpectedSeconds float64 `json:"expected_seconds"`

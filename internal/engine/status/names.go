@@ -30,7 +30,7 @@ func Labels() []string {
 	return []string{LabelCritical, StateBlocked, StateActionRequired, StateNeedsApproval, LabelRecovering, StatePaused, StateWaiting, StateObserving, StateRunning, StateFinished}
 }
 
-// Name is the displayed state. It is empty for a service that sends no story.
+// Name is the displayed state.
 func (t Story) Name() string {
 	if t.State == StoryYourTurn && t.Act != nil && (t.Act.Verb == "advance" || t.Act.Verb == "revert") {
 		return StateNeedsApproval
@@ -47,15 +47,7 @@ func (t Story) DiscouragesApproval() bool {
 }
 
 // State is the displayed state.
-func (s Status) State() string {
-	if name := s.Story.Name(); name != "" {
-		return name
-	}
-	return map[RunStatus]string{
-		Observing: StateObserving, NeedsApproval: StateNeedsApproval, Executing: StateRunning, Reverting: StateRunning, Waiting: StateWaiting,
-		Paused: StatePaused, Blocked: StateBlocked, Finished: StateFinished,
-	}[s.RunStatus]
-}
+func (s Status) State() string { return s.Story.Name() }
 
 // Label is the displayed state, and since when it has applied. A critical severity takes
 // the place of the state: an outage must not read as "Waiting". Nor must a problem that asks for an action.

@@ -170,7 +170,7 @@ func drillOf(in Input) *Drill {
 
 // revertOf says what going back would take from what the facts show now.
 func revertOf(in Input) Revert {
-	r := Revert{Routes: []string{}}
+	var r Revert
 	if in.State.Phase == "" || !in.Seen {
 		r.Why = "the phase is not known yet"
 		return r
@@ -182,14 +182,13 @@ func revertOf(in Input) Revert {
 		if c.Refused == "" && len(c.Steps) > 0 {
 			r.Possible, r.Targets = true, append(r.Targets, to)
 			r.NeedsQuorum = r.NeedsQuorum || c.NeedsQuorum
-			r.Routes = append(r.Routes, fmt.Sprintf("%s (to %s)", c.Route, to))
 		} else {
 			why, unknown = append(why, c.Refused), c.Unknown
 		}
 	}
 	if in.State.Finished || !r.Possible {
 		no := false
-		r.Possible, r.Targets, r.Routes, r.Safe, r.Unknown = false, nil, []string{}, &no, unknown && !in.State.Finished
+		r.Possible, r.Targets, r.Safe, r.Unknown = false, nil, &no, unknown && !in.State.Finished
 		// After the end the facts may still show a route, when the quorum cannot be read.
 		if r.Why = "the migration is past the point of no return"; len(why) > 0 && !in.State.Finished {
 			r.Why = cmp.Or(why[len(why)-1], "the cluster is in ZooKeeper mode, so there is nothing to revert")

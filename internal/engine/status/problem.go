@@ -41,7 +41,7 @@ type Problem struct {
 
 	Extent        int `json:"-"` // how many nodes, partitions or entities it affects
 	rank          rank
-	causeID       string // its ID in story.causes, if it is listed there
+	causeID       string // set if it holds the migration; see Story.CauseID
 	needsOperator bool   // waiting does not end it
 	harm          gates.Harm
 	quotes        bool // see detector

@@ -50,7 +50,8 @@ type Story struct {
 	Since       *time.Time `json:"since"`
 	SecondsLeft *float64   `json:"seconds_left"`
 	More        int        `json:"more"` // number of additional causes
-	Causes      []Cause    `json:"causes"`
+	// CauseID identifies the first problem that holds the migration, so that it is notified only once.
+	CauseID string `json:"-"`
 }
 
 // Act is the suggested next action for the operator.
@@ -63,17 +64,6 @@ type Act struct {
 
 	// To is the target of a revert, so that the dashboard opens the same plan as the command.
 	To cluster.Phase `json:"-"`
-}
-
-// Cause is a problem that blocks the migration, in a format compatible with earlier releases.
-type Cause struct {
-	ID       string   `json:"id"`
-	Headline string   `json:"headline"`
-	Why      string   `json:"why"`
-	ToDo     string   `json:"todo"`
-	Nodes    []int32  `json:"nodes"`
-	Gates    []string `json:"gates"`
-	Hides    []string `json:"hides"`
 }
 
 // Progress counts the completed work of a plan.
@@ -99,17 +89,12 @@ func Advice(action string) string {
 
 // tell builds the summary of an otherwise complete status.
 func tell(in Input, s Status, detected []Problem) Story {
-	causes := []Cause{}
-	for _, p := range detected {
-		if p.causeID != "" {
-			causes = append(causes, Cause{p.causeID, p.Headline, p.Cause, p.Action, p.Nodes, list(p.Gates), list(p.Hides)})
-		}
-	}
+	causes := slices.DeleteFunc(slices.Clone(detected), func(p Problem) bool { return p.causeID == "" })
 	out := describeActivity(in, s)
 	if len(s.Problems) > 0 && problemTakesPriority(in, s, out) {
 		out = s.Problems[0].summarize(in, out.State, len(causes) > 0)
 	}
-	out.Causes, out.SecondsLeft, out.Progress = causes, s.ETASeconds, progressOf(in)
+	out.SecondsLeft, out.Progress = s.ETASeconds, progressOf(in)
 	// After finalize, the time spent in the phase does not indicate the age of a problem.
 	if finalized := in.State.Finished || in.State.Onward; out.Since == nil && (!finalized || len(causes) == 0 || in.State.Run != nil) {
 		out.Since = s.Since
@@ -118,7 +103,7 @@ func tell(in Input, s Status, detected []Problem) Story {
 		out.Since = stamp(phases.Latest(run.Approved, run.ResumedAt, in.State.UnpausedAt))
 	}
 	if len(causes) > 0 {
-		out.More = len(causes) - 1
+		out.CauseID, out.More = causes[0].causeID, len(causes)-1
 	}
 	if in.reverts() || in.restoresInRevert() {
 		out.Back, out.Headline = true, revertPrefix+uncapitalize(out.Headline)

@@ -272,9 +272,10 @@ func TestStory_HeadlineAndReason(t *testing.T) {
 func TestStory_ReportsRootCauseOnce(t *testing.T) {
 	in := threeBrokerInput(cluster.Load)
 	failGate(&in, gates.NoControllerFault, "controller 3001 gives up at a setting", gates.CaughtUp, gates.Restarted, gates.QuorumFormed)
-	got := Build(in).Story
-	if len(got.Causes) != 1 || got.More != 0 || len(got.Causes[0].Hides) != 3 || got.Headline != "The controllers are failing repeatedly." {
-		t.Errorf("%q and %d more: %+v", got.Headline, got.More, got.Causes)
+	s := Build(in)
+	got := s.Story
+	if got.More != 0 || len(s.Problems[0].Hides) != 3 || got.Headline != "The controllers are failing repeatedly." {
+		t.Errorf("%q and %d more: %+v", got.Headline, got.More, s.Problems)
 	}
 }
 

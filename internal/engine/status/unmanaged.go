@@ -34,7 +34,7 @@ type Unmanaged struct {
 // Status returns the status that a process can report without facts about the cluster.
 func (u Unmanaged) Status(name string, since time.Time) Status {
 	s := Status{Name: name, ObservedAt: &since, Revert: Revert{Availability: RevertUnknown, Unknown: true},
-		Story: Story{State: StoryLooking, Headline: "A service is managing this cluster again.", ToDo: nothing, Causes: []Cause{}}}
+		Story: Story{State: StoryLooking, Headline: "A service is managing this cluster again.", ToDo: nothing}}
 	if u.Cause != "" {
 		p := Problem{ID: ServiceDown, Manual: sections[ClusterUnmanaged], Headline: unmanagedHeadline, Cause: u.Cause, Action: u.Action, Nodes: sampleIDs(u.Stopped), Since: since}
 		if u.Urgent {
@@ -44,7 +44,7 @@ func (u Unmanaged) Status(name string, since time.Time) Status {
 			p.Cause += fmt.Sprintf(". These nodes may remain stopped: %v", u.Stopped)
 		}
 		s.Problems = []Problem{p}
-		s.Story = Story{State: StoryWaiting, Problem: p.ID, Headline: p.Headline, Why: p.Cause, ToDo: p.Action, Since: &since, Causes: []Cause{}}
+		s.Story = Story{State: StoryWaiting, Problem: p.ID, Headline: p.Headline, Why: p.Cause, ToDo: p.Action, Since: &since}
 	}
 	s.Severity, s.Conditions = conditionsOf(s.Problems)
 	return s

@@ -24,8 +24,8 @@ func TestBuild_GateOfLaterPlanIsNotACause(t *testing.T) {
 			t.Errorf("%s: later %v", g.Name, g.Later)
 		}
 	}
-	if len(s.Story.Causes) != 1 || s.Story.Causes[0].ID != gates.NoOffline {
-		t.Errorf("causes %+v", s.Story.Causes)
+	if s.Story.More != 0 || s.Story.CauseID != gates.NoOffline {
+		t.Errorf("story %+v", s.Story)
 	}
 }
 
@@ -68,7 +68,7 @@ func TestStory_RestartInProgressIsNotACause(t *testing.T) {
 		t.Errorf("after a second: %+v", got)
 	}
 	in.Now = in.State.Run.OpenedAt.Add(2 * time.Minute)
-	if got := Build(in).Story; got.State != StoryWaiting || len(got.Causes) != 1 {
+	if got := Build(in).Story; got.State != StoryWaiting || got.CauseID == "" {
 		t.Errorf("after two minutes: %+v", got)
 	}
 }

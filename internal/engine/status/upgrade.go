@@ -76,15 +76,17 @@ func upgradeRevert(in Input, r Revert) Revert {
 	case in.State.Suspended != nil && !in.State.Onward, in.State.Adopting(): // these plans have their own names but are part of the migration
 		return r
 	case in.State.Onward && r.Software != "":
-		return Revert{Routes: []string{}, Safe: new(false), Why: "the upgrade can be reverted to Kafka " + r.Software + ", but the cluster stays on KRaft", Software: r.Software}
+		why := "the upgrade can be reverted to Kafka " + r.Software + ", but the cluster stays on KRaft"
+		return Revert{Safe: new(false), Why: why, Software: r.Software}
 	case in.State.Onward && c.Unknown:
-		return Revert{Routes: []string{}, Safe: new(false), Why: "the migration is finalized, and it is unknown whether the Kafka upgrade can be reverted: " + c.Refused}
+		why := "the migration is finalized, and it is unknown whether the Kafka upgrade can be reverted: " + c.Refused
+		return Revert{Safe: new(false), Why: why}
 	case in.State.Onward:
-		return Revert{Routes: []string{}, Safe: new(false), Why: "the migration is finalized and past the point of no return", Software: r.Software}
+		return Revert{Safe: new(false), Why: "the migration is finalized and past the point of no return", Software: r.Software}
 	case run != nil && run.Plan.Of != "" && c.Refused != "":
-		return Revert{Routes: []string{}, Unknown: c.Unknown, Why: c.Refused}
+		return Revert{Unknown: c.Unknown, Why: c.Refused}
 	case run != nil && run.Plan.Of != "":
-		return Revert{Possible: true, Targets: []cluster.Phase{c.To}, Routes: []string{fmt.Sprintf("%s (to %s)", c.Route, c.To)}, Why: c.Why, Software: r.Software}
+		return Revert{Possible: true, Targets: []cluster.Phase{c.To}, Why: c.Why, Software: r.Software}
 	default:
 		return r
 	}

@@ -5,8 +5,7 @@ import (
 	"strings"
 )
 
-// approvalPending is a state of its own to wait for. The story's state remains your-turn
-// or stopped, which scripts already handle.
+// approvalPending is a state of its own to wait for. The story's state remains your-turn or stopped.
 const approvalPending = "approval-pending"
 
 // WaitStates are the states that `migrator wait` and the API can wait for.
@@ -21,13 +20,15 @@ func WaitStates() []string {
 // WaitName is a displayed state as a command-line argument.
 func WaitName(state string) string { return strings.ReplaceAll(strings.ToLower(state), " ", "-") }
 
-// IsWaitState also accepts the JSON values of the story's state, which scripts use.
-func IsWaitState(name string) bool {
-	return slices.Contains(WaitStates(), name) || slices.Contains(StoryStates(), StoryState(name))
+// DefaultWaitStates are the states in which a migration does not continue without an operator.
+func DefaultWaitStates() []string {
+	return []string{WaitName(StateNeedsApproval), WaitName(StateActionRequired), WaitName(StateBlocked), WaitName(StateFinished)}
 }
+
+// IsWaitState reports whether name is one of WaitStates.
+func IsWaitState(name string) bool { return slices.Contains(WaitStates(), name) }
 
 // InState reports whether the migration is in one of these states.
 func (s Status) InState(states []string) bool {
-	return slices.Contains(states, WaitName(s.Story.Name())) || slices.Contains(states, string(s.Story.State)) ||
-		s.Approvals.Pending() && slices.Contains(states, approvalPending)
+	return slices.Contains(states, WaitName(s.State())) || s.Approvals.Pending() && slices.Contains(states, approvalPending)
 }

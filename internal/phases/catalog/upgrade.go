@@ -41,7 +41,7 @@ var (
 
 	watchClients = Step{Step: plan.Step{ID: "watch-clients", Kind: plan.Watch, Done: []string{gates.NoOldClients},
 		Actions: []plan.Action{{ID: "save-log-levels", Kind: plan.SaveLogLevels}, {ID: "log-old-requests", Kind: plan.LogOldRequests, Stage: 1}},
-		Undo:    "`migrator abandon` restores the logger's level"}}
+		Undo:    "`migrator migration abandon` restores the logger's level"}}
 	restoreLogger = Step{Step: plan.Step{ID: RestoreLogger, Kind: plan.Check, Sentence: "restore the level of kafka.request.logger on every broker",
 		Actions: []plan.Action{{ID: "restore-log-levels", Kind: plan.RestoreLogLevels}}, Undo: nothingToUndo}}
 

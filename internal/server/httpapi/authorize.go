@@ -34,7 +34,7 @@ func requireOperator(next echo.HandlerFunc) echo.HandlerFunc {
 // pageDenial returns the reason why the user may not submit the requested page's form, if any.
 func pageDenial(c echo.Context, shown *status.Status) string {
 	switch p := permissionsOf(c, shown); pagePath(c) {
-	case "/plan", "/leave":
+	case "/plan":
 		return p.Approve
 	case "/back":
 		return p.Revert

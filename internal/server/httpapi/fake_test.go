@@ -127,6 +127,7 @@ var epoch = time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
 func waiting() *stub {
 	phase, at := cluster.Initial, epoch
 	return &stub{now: status.Status{Name: "payments", Edition: 1, Phase: &phase, RunStatus: status.NeedsApproval, Headline: "the plan load is ready", Seq: 7, ObservedAt: &at,
+		Story: status.Story{State: status.StoryYourTurn, Act: &status.Act{Verb: "advance"}},
 		Gates: []status.Gate{}, Nodes: []status.Node{}, Plan: &status.Plan{Phase: cluster.Load, Digest: "d1", Approval: true,
 			Steps: []status.StepView{{Step: plan.Step{ID: "roll-broker-1", Kind: plan.Roll, Sentence: "restart broker 1", Batch: []int32{1}}, State: "planned"}}}}}
 }

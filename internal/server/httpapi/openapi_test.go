@@ -192,16 +192,3 @@ func TestOpenAPI_ListsEveryResponse(t *testing.T) {
 		}
 	}
 }
-
-func TestOpenAPI_KeepsReleasedSchemaNames(t *testing.T) {
-	const released = `Act Action Approval Approvals Cause Commanded Condition Curves Drill Entries Epochs Errand Gate GatesAudit GatesCount
-		GatesRehearsal Health JournalEntry Leg List LogTail MeasuredDrill MeasuredFelt Node NodereadLastLines Plan PlanAction
-		PlanDiff PlanReason PlanShape PlanTurn Problem Progress QuorumSummary Reason Revert SeriesMark SeriesMoment SeriesSeries
-		Soak Status StepView Story Waited WayBack Window`
-	doc := loadSpec(t, newServer(t, waiting(), withToken))
-	for name := range strings.FieldsSeq(released) {
-		if doc.Components.Schemas[name] == nil {
-			t.Errorf("the schema %s is gone: add its new name to releasedSchemaNames", name)
-		}
-	}
-}

@@ -28,7 +28,8 @@ type framed interface{ SetReader(web.Reader) }
 // views maps paths to views. Each form submits the path of its page, so that a rejection is shown
 // on that page.
 func (s *Server) views() map[string]view {
-	return map[string]view{"/checks": s.checksView, "/nodes": s.nodesView, "/node": s.nodeView, "/plan": s.planView, "/journal": s.journalView, "/back": s.revertView, "/leave": s.planView, "/drill": s.drillView,
+	return map[string]view{"/checks": s.checksView, "/nodes": s.nodesView, "/node": s.nodeView, "/plan": s.planView,
+		"/journal": s.journalView, "/back": s.revertView, "/drill": s.drillView,
 		"/change": s.nodePlanView, "/preflight": s.checksView, "/report": s.reportView}
 }
 

@@ -51,7 +51,6 @@ func (s *Server) routes() *echo.Echo {
 	e.POST("/compare/:name", requireOperator(s.still(s.compare)))
 	get("/fragment", s.fragment)
 	get("/timeline", s.still(s.timeline)) // it has no form
-	get("/proof", s.still(s.timeline))
 	for path, v := range s.views() {
 		get(path, s.still(v))
 	}

@@ -39,9 +39,9 @@ func TestSoakPage_SelectsMigration(t *testing.T) {
 		code int
 		want string
 	}{
-		"/proof?name=payments": {http.StatusOK, "Maximum 812 ms"},
-		"/proof":               {http.StatusOK, "<h1>Timeline</h1>"}, // defaults to the first migration, like every page
-		"/proof?name=nobody":   {http.StatusNotFound, "nobody"},
+		"/timeline?name=payments": {http.StatusOK, "Maximum 812 ms"},
+		"/timeline":               {http.StatusOK, "<h1>Timeline</h1>"}, // defaults to the first migration, like every page
+		"/timeline?name=nobody":   {http.StatusNotFound, "nobody"},
 	} {
 		if w := get(newServer(t, waiting(), nil), path); w.Code != row.code || !strings.Contains(w.Body.String(), row.want) {
 			t.Errorf("%s: HTTP %d, want %d and %q:\n%s", path, w.Code, row.code, row.want, w.Body)

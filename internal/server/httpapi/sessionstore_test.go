@@ -142,7 +142,7 @@ func TestSessionStore_EvictsOldestSessionOfSameUser(t *testing.T) {
 }
 
 func TestLongRequests_EndWithSession(t *testing.T) {
-	for path, want := range map[string]string{eventsPath: "event: end\nid: 0\ndata: \"the session has ended\"", "/api/v1/migrations/payments/wait?for=done": `"reached":false`} {
+	for path, want := range map[string]string{eventsPath: "event: end\nid: 0\ndata: \"the session has ended\"", "/api/v1/migrations/payments/wait?for=finished": `"reached":false`} {
 		for _, logout := range []bool{true, false} {
 			t.Run(fmt.Sprint(path, " logout=", logout), func(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -32,21 +31,20 @@ type operation struct {
 
 const specPath = "/api/v1/openapi.json"
 
-// releasedSchemaNames keeps the names of schemas whose Go type or package was renamed.
-// Generated clients name their types after them.
-var releasedSchemaNames = map[string]string{
-	"StatusProblem":        "ClusterProblem", // Problem is the error document
-	"HttpapiCommandParams": "Commanded", "HttpapiRevertResponse": "WayBack", "FactsDrill": "MeasuredDrill", "FactsFelt": "MeasuredFelt",
+// schemaName omits the two packages that most types come from.
+func schemaName(_ reflect.Type, name string) string {
+	if name == "StatusProblem" { // Problem is the error document
+		return "ClusterProblem"
+	}
+	return strings.TrimPrefix(strings.TrimPrefix(name, "Httpapi"), "Status")
 }
 
 // spec generates the OpenAPI 3.1 description of the API.
 func (s *Server) spec(all []operation) ([]byte, error) {
 	r := openapi31.NewReflector()
-	r.DefaultOptions = append(r.DefaultOptions, allowNull, jsonschema.InterceptDefName(func(_ reflect.Type, name string) string {
-		return cmp.Or(releasedSchemaNames[name], strings.TrimPrefix(strings.TrimPrefix(name, "Httpapi"), "Status"))
-	}))
+	r.DefaultOptions = append(r.DefaultOptions, allowNull, jsonschema.InterceptDefName(schemaName))
 	r.Spec.Info.WithTitle("migrator").WithVersion("v1").
-		WithDescription("Runs and monitors migrations of Kafka clusters from ZooKeeper to KRaft. Fields may be added but are never removed. Every error is a problem document with a code and the corresponding CLI exit code.")
+		WithDescription("Runs and monitors migrations of Kafka clusters from ZooKeeper to KRaft. The fields that the manual shows are stable. Every error is a problem document with a code and the corresponding CLI exit code.")
 	s.describeAccess(r.Spec)
 	for _, o := range all {
 		c, err := r.NewOperationContext(o.method, pathParamPattern.ReplaceAllString(o.path, "{$1}"))

@@ -92,10 +92,11 @@ func TestFinalizePage_RequiresApprover(t *testing.T) {
 	m.now.Plan.Phase = cluster.Finalize
 	s := newServer(t, m, users)
 	const button = `class="danger" data-later`
-	if body := getPageAs(s, "/leave", tokens[config.Operator]); strings.Contains(body, button) || !strings.Contains(body, "requires the role approver") {
-		t.Errorf("the operator's page:\n%s", body)
+	operatorPage := getPageAs(s, "/plan", tokens[config.Operator])
+	if strings.Contains(operatorPage, button) || !strings.Contains(operatorPage, "requires the role approver") {
+		t.Errorf("the operator's page:\n%s", operatorPage)
 	}
-	if !strings.Contains(getPageAs(s, "/leave", tokens[config.Approver]), button) {
+	if !strings.Contains(getPageAs(s, "/plan", tokens[config.Approver]), button) {
 		t.Error("the approver has no button")
 	}
 }
@@ -148,7 +149,7 @@ func TestFirstApproval_ReturnsAcceptedAndNamesNextApprover(t *testing.T) {
 	}
 	s := newServer(t, m, users)
 	const form = `action="` + advancePath + `"`
-	if body := getPageAs(s, "/leave", tokens[config.Approver]); !strings.Contains(body, form) {
+	if body := getPageAs(s, "/plan", tokens[config.Approver]); !strings.Contains(body, form) {
 		t.Fatalf("no form before the approval:\n%s", body)
 	}
 	synctest.Test(t, func(t *testing.T) {
@@ -158,7 +159,7 @@ func TestFirstApproval_ReturnsAcceptedAndNamesNextApprover(t *testing.T) {
 			t.Errorf("HTTP %d after %s: %s", w.Code, time.Since(start), w.Body)
 		}
 	})
-	for _, path := range []string{"/", "/leave"} {
+	for _, path := range []string{"/", "/plan"} {
 		if body := getPageAs(s, path, tokens[config.Approver]); strings.Contains(body, form) || !strings.Contains(body, "ann approved the plan finalize; it still needs approval by bob") {
 			t.Errorf("%s for the user who has approved:\n%s", path, body)
 		}
@@ -193,7 +194,7 @@ func TestPages_HideUnauthorizedForms(t *testing.T) {
 		if viewer := getAs(config.Viewer); strings.Contains(viewer, form) || offered && !strings.Contains(viewer, "vera has the read-only role viewer") {
 			t.Errorf("%s shows a button to a viewer or does not explain its absence", path)
 		}
-		needsApprover := path == "/back" || path == "/leave"
+		needsApprover := path == "/back" || path == "/plan"
 		if operator := getAs(config.Operator); needsApprover && (!offered || strings.Contains(operator, form) || !strings.Contains(operator, "otto has the role operator")) {
 			t.Errorf("%s offers an approver a button: %t; an operator:\n%s", path, offered, operator)
 		}

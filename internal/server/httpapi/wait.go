@@ -63,7 +63,7 @@ func await(ctx context.Context, m Machine, wanted func(status.Status) bool) (st 
 }
 
 func parseWaitQuery(c echo.Context) (wanted []string, timeout time.Duration, err error) {
-	wanted, timeout = []string{string(status.StoryYourTurn), string(status.StoryStopped), string(status.StoryDone)}, maxWait
+	wanted, timeout = status.DefaultWaitStates(), maxWait
 	if text := c.QueryParam("for"); text != "" {
 		wanted = nil
 		for state := range strings.SplitSeq(text, ",") {

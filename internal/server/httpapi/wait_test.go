@@ -16,9 +16,9 @@ func TestWait_ReturnsOnStateOrTimeout(t *testing.T) {
 		reached bool
 		after   time.Duration
 	}{
-		"state reached":        {"?for=done,stopped&timeout=1m", true, 10 * time.Second},
-		"timeout":              {"?for=done&timeout=30s", false, 30 * time.Second},
-		"already in the state": {"?for=working", true, 0},
+		"state reached":        {"?for=finished,blocked&timeout=1m", true, 10 * time.Second},
+		"timeout":              {"?for=finished&timeout=30s", false, 30 * time.Second},
+		"already in the state": {"?for=running", true, 0},
 		"default states":       {"", true, 10 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -41,7 +41,7 @@ func TestWait_ReturnsOnStateOrTimeout(t *testing.T) {
 			})
 		})
 	}
-	for _, wrong := range []string{"?for=soon", "?timeout=1h", "?timeout=x"} {
+	for _, wrong := range []string{"?for=soon", "?for=done", "?timeout=1h", "?timeout=x"} {
 		if code := get(newServer(t, waiting(), nil), "/api/v1/migrations/payments/wait"+wrong).Code; code != http.StatusBadRequest {
 			t.Errorf("%s: HTTP %d", wrong, code)
 		}

@@ -183,7 +183,7 @@ func TestAlerts_OutlastAReceiverOutage(t *testing.T) {
 
 func TestAlerts_OutageHoldsBackItsSideEffects(t *testing.T) {
 	sideEffects := func(s *status.Status) {
-		s.Story.State, s.Story.Causes = status.StoryYourTurn, []status.Cause{{ID: "node-down"}}
+		s.Story.State, s.Story.CauseID = status.StoryYourTurn, "node-down"
 		withSoakReset("no-restarts: broker 1", 0)(s)
 	}
 	tl := newTimeline(t, t.TempDir(), hook)

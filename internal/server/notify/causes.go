@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -167,10 +168,7 @@ func actionRequiredCause(s status.Status) string {
 	if s.RunStatus == status.NeedsApproval && s.Plan != nil {
 		return fmt.Sprintf("plan %s %d", s.Plan.Name, s.Attempt)
 	}
-	if len(s.Story.Causes) > 0 {
-		return s.Story.Causes[0].ID
-	}
-	return string(s.RunStatus)
+	return cmp.Or(s.Story.CauseID, string(s.RunStatus))
 }
 
 // soakResetWindow returns the number of seconds for which a soak reset stays an event. A soak that

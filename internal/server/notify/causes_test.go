@@ -18,7 +18,7 @@ var noon = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 func newStatus(state status.StoryState, change func(*status.Status)) status.Status {
 	phase, seen := cluster.DualWrite, noon
 	s := status.Status{Name: "payments", Phase: &phase, ObservedAt: &seen, Attempt: 1, RunStatus: status.Executing, Revert: status.Revert{Possible: true},
-		Story: status.Story{State: state, Headline: "A headline.", Why: "a reason", Causes: []status.Cause{}}}
+		Story: status.Story{State: state, Headline: "A headline.", Why: "a reason"}}
 	if change != nil {
 		change(&s)
 	}
@@ -96,7 +96,7 @@ func TestLedger_NotifiesOncePerOccurrence(t *testing.T) {
 	}
 	finished := newStatus(status.StoryDone, func(s *status.Status) { s.RunStatus = status.Finished })
 	down := newStatus(status.StoryYourTurn, func(s *status.Status) {
-		s.RunStatus, s.Story.Why, s.Story.Causes = status.Finished, "broker 1", []status.Cause{{ID: "node-down"}}
+		s.RunStatus, s.Story.Why, s.Story.CauseID = status.Finished, "broker 1", "node-down"
 	})
 	for _, tt := range []struct {
 		name string

@@ -65,7 +65,7 @@ func resolveExample(ctx context.Context, direct *directSender, to []string, m Me
 // example returns a test message of a kind, and the message that would resolve it.
 func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Message) {
 	healthy := status.Status{Name: m.Name, Severity: status.SeverityNone,
-		Story: status.Story{State: status.StoryWorking, Headline: "Soak in progress: 4 h of 72 h. All gates pass.", ToDo: "nothing", Causes: []status.Cause{}}}
+		Story: status.Story{State: status.StoryWorking, Headline: "Soak in progress: 4 h of 72 h. All gates pass.", ToDo: "nothing"}}
 	s, n := healthy, event{kind: kind}
 	condition := func(id status.ConditionID, headline, cause, action string, nodes ...int32) {
 		s.Severity = id.Severity()
@@ -98,7 +98,6 @@ func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Mes
 	if n.headline == "" {
 		n.headline, n.reason, n.action = s.Story.Headline, s.Story.Why, actionText(s.Story)
 	}
-	s.Story.Causes = []status.Cause{}
 	e := &entry{Kind: kind, Cause: "test", Since: now, Headline: n.headline, event: n}
 	trigger = newMessage(e, s, m.Notify.Page, now)
 	e.Ended = now

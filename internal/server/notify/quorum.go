@@ -32,7 +32,7 @@ func Announce(ctx context.Context, m config.Migration, e PlanEvent) []error {
 	now := time.Now().UTC()
 	state := map[Kind]status.StoryState{QuorumPlanStarted: status.StoryWorking, QuorumPlanFailed: status.StoryStopped, QuorumPlanFinished: status.StoryDone}[e.Kind]
 	message := Message{ID: fmt.Sprintf("%s/%s/%d", m.Name, e.Kind, now.UnixNano()), Time: now, Migration: m.Name, Kind: e.Kind, Headline: e.Headline, Why: e.Why, ToDo: e.ToDo,
-		Story:    status.Story{State: state, Headline: e.Headline, Why: e.Why, ToDo: e.ToDo, Causes: []status.Cause{}},
+		Story:    status.Story{State: state, Headline: e.Headline, Why: e.Why, ToDo: e.ToDo},
 		Severity: status.SeverityNone, Conditions: []status.Condition{}}
 	failures := make([]error, len(m.Notify.Receivers))
 	var group errgroup.Group

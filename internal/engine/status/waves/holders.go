@@ -38,7 +38,7 @@ func Holders(all []status.Status) []Holder {
 	out := []Holder{}
 	for name, others := range held {
 		if s := byName[name]; len(others) > 1 {
-			out = append(out, Holder{name, others, cmp.Or(s.Story.Headline, s.Headline), stuck(s)})
+			out = append(out, Holder{name, others, s.Story.Headline, stuck(s)})
 		}
 	}
 	rank := map[bool]int{true: 1}

@@ -14,6 +14,7 @@ import (
 // offering has its own hosts, broker IDs, cluster ID and ZooKeeper.
 func offering(name string, first, brokers int32) status.Status {
 	s := status.Status{Name: name, ClusterID: new("id-of-" + name), RunStatus: status.NeedsApproval, Plan: &status.Plan{Name: "hybrid", Phase: cluster.Hybrid, Digest: "digest-" + name}}
+	s.Story = status.Story{State: status.StoryYourTurn, Act: &status.Act{Verb: "advance"}}
 	for id := first; id < first+brokers; id++ {
 		host := fmt.Sprintf("kafka%d.%s", id, name)
 		s.Nodes = append(s.Nodes, status.Node{ID: id, Role: cluster.Broker, Host: host})
