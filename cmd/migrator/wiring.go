@@ -52,12 +52,21 @@ func process(cmd *cobra.Command) (config.Process, error) {
 	return p, nil
 }
 
+type clientKey struct{}
+
+// newClient returns the same client for every request of a command, so that it warns only once.
 func newClient(cmd *cobra.Command) (*client.Client, error) {
+	if c, ok := cmd.Context().Value(clientKey{}).(*client.Client); ok {
+		return c, nil
+	}
 	p, err := process(cmd)
 	if err != nil {
 		return nil, err
 	}
-	return client.New(p.Server, p.Token), nil
+	c := client.New(p.Server, p.Token)
+	c.WarnTo(cmd.ErrOrStderr())
+	cmd.SetContext(context.WithValue(cmd.Context(), clientKey{}, c))
+	return c, nil
 }
 
 func newLog(cmd *cobra.Command, level slog.Level) *slog.Logger {

@@ -8,11 +8,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"os"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"migrator/internal/base/limit"
@@ -68,6 +70,9 @@ type Client struct {
 	server string
 	token  config.Secret
 	http   *http.Client
+
+	warnings io.Writer // see WarnTo
+	warned   sync.Once
 }
 
 // New describes a client; it connects when it is asked something.
@@ -75,7 +80,8 @@ func New(server string, token config.Secret) *Client {
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.Proxy = nil // a service beside the cluster is never asked through the web's proxy
 	transport.ResponseHeaderTimeout = replyLimit
-	return &Client{server: strings.TrimSuffix(server, "/"), token: token, http: &http.Client{Transport: transport, CheckRedirect: checkRedirect}}
+	return &Client{server: strings.TrimSuffix(server, "/"), token: token, warnings: io.Discard,
+		http: &http.Client{Transport: transport, CheckRedirect: checkRedirect}}
 }
 
 // checkRedirect stops at a redirect that turns a command into a GET. The page at its
@@ -280,6 +286,7 @@ func (c *Client) send(ctx context.Context, method, path string, body []byte) (*h
 		return nil, c.noAnswer(ctx, err)
 	}
 	if answer.StatusCode >= 200 && answer.StatusCode < 300 {
+		c.checkRelease(answer)
 		return answer, nil
 	}
 	return nil, errors.Join(c.refusal(answer), answer.Body.Close())
@@ -307,6 +314,10 @@ func (c *Client) refusal(answer *http.Response) error {
 	}
 	if json.Unmarshal(text, &p) != nil || p.Code == "" {
 		return &UnreachableError{Server: c.server, Cause: fmt.Errorf("the server is not a migrator service: HTTP %s", answer.Status)}
+	}
+	c.checkRelease(answer)
+	if p.Code == routingCode {
+		p.Detail = c.describeMissingRoute(answer)
 	}
 	return &Refusal{Code: p.Code, Exit: p.Exit, Message: p.Detail, Plan: p.Plan, Paused: p.Paused}
 }

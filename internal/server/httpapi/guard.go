@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/labstack/echo/v4"
+
+	"migrator/internal/base/buildinfo"
 )
 
 // healthPath needs no token: whoever watches the process has none.
@@ -37,12 +39,14 @@ func (s *Server) recovering(next echo.HandlerFunc) echo.HandlerFunc {
 }
 
 func headers(next echo.HandlerFunc) echo.HandlerFunc {
+	release := buildinfo.Current().Release
 	return func(c echo.Context) error {
 		h := c.Response().Header()
 		h.Set("Content-Security-Policy", "default-src 'self'; base-uri 'none'; frame-ancestors 'none'; form-action 'self'; object-src 'none'")
 		h.Set("X-Content-Type-Options", "nosniff")
 		h.Set("Referrer-Policy", "same-origin") // with no-referrer, browsers submit forms with Origin: null
 		h.Set("Cache-Control", "no-store")
+		h.Set("Migrator-Release", release) // the CLI warns if its own differs
 		return next(c)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"migrator/internal/base/buildinfo"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 )
@@ -48,7 +49,9 @@ func problemOf(err error) *problem {
 	case errors.As(err, &refusal):
 		return &problem{Status: refusalStatus(refusal), Code: refusal.Code, Exit: refusal.Exit, Detail: refusal.Message, Plan: refusal.Plan, Paused: refusal.Paused}
 	case errors.As(err, &echoed):
-		return &problem{Status: echoed.Code, Code: "http", Exit: 1, Detail: fmt.Sprint(echoed.Message)}
+		detail := fmt.Sprintf("%v: migrator %s has no such page or route. Check the URL, and use the CLI of that release",
+			echoed.Message, buildinfo.Current().Release)
+		return &problem{Status: echoed.Code, Code: "http", Exit: 1, Detail: detail}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		return &problem{Status: http.StatusServiceUnavailable, Code: "no-answer", Exit: 1, Detail: "the migration did not respond in time; check the status before you try again"}
 	default:

@@ -1,0 +1,20 @@
+package httpapi
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"migrator/internal/base/buildinfo"
+)
+
+func TestUnknownRoute_NamesTheRelease(t *testing.T) {
+	release := buildinfo.Current().Release
+	w := get(newServer(t, waiting(), nil), "/api/v1/absent")
+	if w.Code != http.StatusNotFound || !strings.Contains(w.Body.String(), "migrator "+release+" has no such page or route") {
+		t.Errorf("HTTP %d: %s", w.Code, w.Body)
+	}
+	if got := w.Header().Get("Migrator-Release"); got != release {
+		t.Errorf("Migrator-Release = %q, want %q", got, release)
+	}
+}
