@@ -32,7 +32,7 @@ func (c *commander) acceptLost(r request, n cluster.Node) (*record.Accepted, err
 		Subjects: subjects[:min(len(subjects), maxPartitions)], Reason: r.Reason, Lost: []int32{n.ID}}, nil
 }
 
-// nodeNamed finds the node that `--accept broker-3` names, or "broker 3".
+// nodeNamed finds the node that "broker-3" or "broker 3" names.
 func (e *evaluator) nodeNamed(name string) (cluster.Node, bool) {
 	for _, n := range e.cfg.Inventory().Nodes() {
 		if name == n.Name() || name == strings.ReplaceAll(n.Name(), " ", "-") {

@@ -8,7 +8,7 @@ import (
 // approvalPending is a state of its own to wait for. The story's state remains your-turn or stopped.
 const approvalPending = "approval-pending"
 
-// WaitStates are the states that `migrator wait` and the API can wait for.
+// WaitStates are the states that `migrator migration wait` and the API can wait for.
 func WaitStates() []string {
 	var out []string
 	for _, s := range []string{StateObserving, StateNeedsApproval, StateActionRequired, StateRunning, StateWaiting, StatePaused, StateBlocked, StateFinished} {

@@ -110,7 +110,7 @@ type Preflight struct {
 	Found []Finding
 	// RuledOut are the codes that were checked and not found.
 	RuledOut []string `json:",omitempty"`
-	// LostTopicIDs are the topics that `migrator repair` can repair.
+	// LostTopicIDs are the topics that `migrator migration repair` can repair.
 	LostTopicIDs []TopicIDs `json:",omitempty"`
 }
 

@@ -94,7 +94,7 @@ type Finding struct {
 	Behind string
 	// Waived is the reason in migrations.yaml, for a warning.
 	Waived string
-	// LostTopicIDs are what `migrator repair` would repair.
+	// LostTopicIDs are what `migrator migration repair` would repair.
 	LostTopicIDs []facts.TopicIDs
 }
 

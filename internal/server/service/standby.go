@@ -145,7 +145,7 @@ func (s *standby) try(ctx context.Context) error {
 		s.beat, s.beatAt, s.rereadAt = beat, time.Now(), time.Time{}
 		s.discard()
 	}
-	if active, _ := s.pair.Active(); active && !s.pair.Missing() { // by `migrator take-over`; after an error, the next try asks again
+	if active, _ := s.pair.Active(); active && !s.pair.Missing() { // by take-over; after an error, the next try asks again
 		return nil
 	}
 	if time.Since(s.beatAt) < mirror.Silence {
