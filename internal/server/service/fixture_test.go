@@ -39,9 +39,22 @@ var pausedFixtures = []struct {
 	{"6685811", "upgrade", "upgrade", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second, From: "3.7.2", To: "4.1.1", Route: config.Express}},
 }
 
+// reaction is called with each status.
+type reaction = func(*orchestrate.Machine, status.Status) (done bool)
+
 // serveUntil runs the service on a simulated cluster, approving every plan, until react
-// reports that it is done.
-func serveUntil(t *testing.T, sim *simcluster.Cluster, dir string, react func(*orchestrate.Machine, status.Status) (done bool)) status.Status {
+// reports that it is done. A block fails the test.
+func serveUntil(t *testing.T, sim *simcluster.Cluster, dir string, react reaction) status.Status {
+	t.Helper()
+	return serveUntilEvenBlocked(t, sim, dir, func(m *orchestrate.Machine, st status.Status) bool {
+		if st.RunStatus == status.Blocked {
+			t.Fatalf("%s: %s", st.RunStatus, st.Detail)
+		}
+		return react(m, st)
+	})
+}
+
+func serveUntilEvenBlocked(t *testing.T, sim *simcluster.Cluster, dir string, react reaction) status.Status {
 	t.Helper()
 	s := openOn(t, sim, dir)
 	drain, ended := make(chan struct{}), make(chan error)
@@ -57,7 +70,7 @@ func serveUntil(t *testing.T, sim *simcluster.Cluster, dir string, react func(*o
 	defer unsubscribe()
 	for deadline := time.Now().Add(time.Hour); ; <-changes {
 		st := m.Status()
-		if st.RunStatus == status.Blocked || time.Now().After(deadline) {
+		if time.Now().After(deadline) {
 			t.Fatalf("%s: %s", st.RunStatus, st.Headline)
 		}
 		if react(m, st) {
