@@ -17,8 +17,7 @@ type InterBroker struct {
 	Listener string // name of the inter-broker listener
 	Protocol string // its security protocol
 	Carried  []Setting
-	Withheld []string  // keys that are not carried, because their values identify one broker
-	all      []Setting // Carried before anything was withheld
+	Withheld []string // keys that are not carried, because their values identify one broker
 }
 
 // FromBroker derives it from one broker's file, in any mode.

@@ -10,7 +10,6 @@ type family struct {
 	keys   []string             // exact, or a prefix when it ends in a dot
 	when   func(*Document) bool // of the broker's file; nil is always
 	own    bool                 // a value the controller's file has already is kept
-	later  bool                 // Settings.Earlier: was not carried then
 	unread []string             // those of keys that are carried though no controller reads them
 	reason string
 	source string
@@ -35,9 +34,9 @@ func (f family) why(key string) (reason, source string) {
 // controller from starting.
 func families(listener, protocol string) []family {
 	all := append(sharedFamilies(), evaluatedFamilies()...)
-	all = append(all, family{keys: []string{"security.providers"}, own: true, later: true,
+	all = append(all, family{keys: []string{"security.providers"}, own: true,
 		reason: "without the brokers' security providers, Java may be unable to open the same keystores", source: "KAFKA-8669"},
-		family{keys: []string{linkTopic}, later: true, reason: "Confluent Server requires it on every node during the migration", source: "Confluent Server"})
+		family{keys: []string{linkTopic}, reason: "Confluent Server requires it on every node during the migration", source: "Confluent Server"})
 	if strings.HasPrefix(strings.ToUpper(protocol), "SASL_") {
 		all = append(all, family{keys: []string{"sasl.mechanism.inter.broker.protocol", "sasl.enabled.mechanisms", "sasl.kerberos.service.name",
 			"sasl.kerberos.kinit.cmd", "sasl.kerberos.min.time.before.relogin", "sasl.kerberos.ticket.renew.jitter", "sasl.kerberos.ticket.renew.window.factor",

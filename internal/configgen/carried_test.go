@@ -155,9 +155,9 @@ func TestAControllersOwnProvidersStay(t *testing.T) {
 	s := healthy()
 	s.InterBroker.Carried = []Setting{{"security.providers", "com.acme.Fips"}}
 	for file, want := range map[string]string{"log.dirs=/m\n": "com.acme.Fips", "log.dirs=/m\nsecurity.providers=com.acme.Own\n": "com.acme.Own"} {
-		for _, earlier := range []bool{false, true} {
-			s.Earlier = earlier
-			if earlier && want == "com.acme.Fips" {
+		for _, inUse := range []bool{false, true} {
+			s.InUse = inUse
+			if inUse && want == "com.acme.Fips" {
 				want = ""
 			}
 			out, err := Render(controller1(), cluster.KRaftMigrating, []byte(file), s, nil)
@@ -165,10 +165,10 @@ func TestAControllersOwnProvidersStay(t *testing.T) {
 				t.Fatal(err)
 			}
 			if got := settingsOf(t, out.File)["security.providers"]; got != want {
-				t.Errorf("%q, earlier %v: providers %q, want %q", file, earlier, got, want)
+				t.Errorf("%q, in use %v: providers %q, want %q", file, inUse, got, want)
 			}
 			if jar := strings.Contains(strings.Join(out.Notes, "\n"), "needs its JAR"); jar != (want != "") {
-				t.Errorf("%q, earlier %v: a note on the jar: %v", file, earlier, jar)
+				t.Errorf("%q, in use %v: a note on the jar: %v", file, inUse, jar)
 			}
 		}
 	}

@@ -42,7 +42,6 @@ func FromBrokers(files [][]byte) (InterBroker, error) {
 			others = append(others, doc)
 		}
 	}
-	ib.all = slices.Clone(ib.Carried)
 	ib.Carried = slices.DeleteFunc(ib.Carried, func(s Setting) bool {
 		if !identifies(s.Key) {
 			return false
@@ -58,15 +57,6 @@ func FromBrokers(files [][]byte) (InterBroker, error) {
 		return own
 	})
 	return ib, nil
-}
-
-// WithholdingNothing returns ib with all configs carried over, as in earlier releases. It is used
-// only to recognize plans that were approved with those releases.
-func (ib InterBroker) WithholdingNothing() InterBroker {
-	if len(ib.Withheld) > 0 {
-		ib.Carried, ib.Withheld = ib.all, nil
-	}
-	return ib
 }
 
 // lacksKeystore reports that a key is the password of a withheld keystore, and that the controller

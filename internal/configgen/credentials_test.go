@@ -62,9 +62,8 @@ func TestRender_CopiesAKeystorePasswordOnlyBesideAKeystore(t *testing.T) {
 		own    []Setting
 		copied bool
 	}{
-		"no keystore":               {ib, nil, false},
-		"its own keystore":          {ib, []Setting{{"ssl.keystore.location", "/c.jks"}}, true},
-		"an earlier release's plan": {ib.WithholdingNothing(), nil, true},
+		"no keystore":      {ib, nil, false},
+		"its own keystore": {ib, []Setting{{"ssl.keystore.location", "/c.jks"}}, true},
 	} {
 		doc, _ := Parse(nil)
 		in := input{doc: doc, settings: Settings{InterBroker: tt.ib}, extra: tt.own}

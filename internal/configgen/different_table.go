@@ -61,8 +61,7 @@ func reportsControllerMetrics(doc *Document, value string) bool {
 	return hasThirdPartyClass(doc, strings.Join(others, ","))
 }
 
-// Controllers ignore leader.imbalance.per.broker.percentage, but it is still copied to their files.
-// The files of a plan that was approved with an earlier release must render identically.
+// Controllers get leader.imbalance.per.broker.percentage with the other rebalancing configs, but ignore it.
 const (
 	unreadPercentage = "KRaft controllers ignore it"
 	sourcePercentage = "Kafka 3.9 ReplicationControlManager"

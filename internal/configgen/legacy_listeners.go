@@ -29,9 +29,6 @@ func legacyListenerRows(in input) []row {
 			rows = append(rows, row{op: opSet, key: s.Key, own: true, value: text(s.Value), reason: "keeps the broker's address, because " + why, source: source})
 		}
 	}
-	if in.settings.Earlier { // a plan that needs no translation stays valid
-		return rows
-	}
 	return append(rows, removeEach(removed, row{reason: "Kafka 3.9 ignores it", source: source})...)
 }
 

@@ -25,15 +25,3 @@ func TestPinProtocol_TranslatesTheListenerConfigsThatTheOldVersionReads(t *testi
 		}
 	}
 }
-
-// A plan of an earlier release only pinned the protocol. It may continue unless that moves the broker.
-func TestPinProtocol_AsEarlierStillTranslates(t *testing.T) {
-	for file, same := range map[string]bool{"listeners=PLAINTEXT://:1\nport=1\n": true, "port=1\n": false} {
-		out, err := Edited(cluster.Node{ID: 1, Role: cluster.Broker}, PinProtocol, []byte(file), Settings{KafkaVersion: "2.8.2", Earlier: true}, nil)
-		got, _ := Values(out.File)
-		before, _ := Values([]byte(file))
-		if delete(got, ProtocolKey); err != nil || maps.Equal(got, before) != same {
-			t.Errorf("%q: %v, %v", file, got, err)
-		}
-	}
-}

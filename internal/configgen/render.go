@@ -23,14 +23,13 @@ type Settings struct {
 	InterBroker      InterBroker
 	Dynamic          []Dynamic // in force for the broker whose file this is
 	ControllerKeys   []string  // that migrations.yaml sets on every controller
-	// Earlier renders controllers' files as releases did that bound them to one
-	// address: for plans that these made, and files that are in use.
-	Earlier bool
 	// Adopted corrects a file that an operator wrote, and keeps what makes its node work.
 	Adopted bool
-	// InUse keeps the inherited configs that a controller has, because an operator may have edited them.
-	InUse  bool
-	Tuning Tuning
+	// InUse enables migration again on a controller that has run, and leaves its other configs alone.
+	InUse bool
+	// Previous is that controller's last file with migration enabled, or nil if it is unknown.
+	Previous []byte
+	Tuning   Tuning
 }
 
 // Quorum is the controllers' quorum and its listener.

@@ -2,6 +2,7 @@ package configgen
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"migrator/internal/kafka/cluster"
@@ -57,6 +58,8 @@ func table(role cluster.Role, mode cluster.Mode, s Settings) ([]row, error) {
 		return append(brokerZKMigrating(), vendorRows(mode)...), nil
 	case role == cluster.Broker && mode == cluster.KRaft:
 		return append(brokerKRaft(), vendorRows(mode)...), nil
+	case role == cluster.Controller && mode == cluster.KRaftMigrating && s.InUse:
+		return controllerMigratingAgain(s), nil
 	case role == cluster.Controller && mode == cluster.KRaftMigrating:
 		return controllerKRaftMigrating(s), nil
 	case role == cluster.Controller && mode == cluster.KRaft:
@@ -133,11 +136,33 @@ func controllerKRaftMigrating(s Settings) []row {
 		row{op: opRemove, key: "security.inter.broker.protocol", reason: "Kafka accepts either this or inter.broker.listener.name, not both", source: "KAFKA-15670"},
 		row{op: opSet, key: "inter.broker.listener.name", value: func(in input) (string, error) { return in.settings.InterBroker.Listener, nil },
 			reason: "in hybrid mode, the controller connects to the brokers on this listener", source: "KAFKA-15670"},
-		row{op: opSet, key: migrationFlag, value: text("true"), reason: "the controller migrates the metadata from ZooKeeper and then dual-writes to it", source: "KIP-866"},
-		row{op: opSet, key: "zookeeper.connect", value: func(in input) (string, error) { return in.settings.ZooKeeperConnect, nil },
-			reason: "the ensemble to migrate from", source: manual},
 	)
-	return withTuning(append(rows, carriedRows(s)...), s)
+	return withTuning(slices.Concat(rows, dualWriteRows(s), carriedRows(s)), s)
+}
+
+func dualWriteRows(s Settings) []row {
+	return []row{
+		{op: opSet, key: migrationFlag, value: text("true"), reason: "the controller migrates the metadata from ZooKeeper and then dual-writes to it", source: "KIP-866"},
+		{op: opSet, key: "zookeeper.connect", value: text(s.ZooKeeperConnect), reason: "the ensemble to migrate from", source: manual},
+	}
+}
+
+// controllerMigratingAgain undoes finalize. The values come from the controller's own previous file:
+// KRaft brokers have no ZooKeeper configs, and a broker's credentials are not the controller's.
+func controllerMigratingAgain(s Settings) []row {
+	previous, reason := settingsIn(s.Previous), "as before migration was disabled"
+	if s.Previous == nil {
+		previous = slices.DeleteFunc(slices.Clone(s.InterBroker.Carried), func(c Setting) bool { return identifies(c.Key) })
+		reason = "same as on the brokers"
+	}
+	rows := dualWriteRows(s)
+	for _, key := range append(zooKeeperKeys(), RebalanceIntervalKey) {
+		if value, set := last(previous, key); set {
+			suspended := key == RebalanceIntervalKey && value == suspendedInterval // finalize has replaced it
+			rows = append(rows, row{op: opSet, key: key, own: !suspended, value: text(value), reason: reason, source: "KIP-866"})
+		}
+	}
+	return rows
 }
 
 // controllerKRaft is the finalize step. The first controller that becomes
@@ -207,10 +232,7 @@ func carriedRows(s Settings) []row {
 		for _, f := range families(ib.Listener, ib.Protocol) {
 			if f.has(c.Key) {
 				r.reason, r.source = f.why(c.Key)
-				r.own = f.own || s.InUse
-				if f.later && s.Earlier {
-					r.when = func(input) bool { return false }
-				}
+				r.own = f.own
 				break
 			}
 		}

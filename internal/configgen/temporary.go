@@ -11,9 +11,6 @@ func (r *renderer) explain(row row) error {
 		return nil
 	}
 	r.temporary = append(r.temporary, row.key)
-	if r.in.settings.Tuning == AddTuningWithoutComments {
-		return nil
-	}
 	d := r.in.doc
 	e, _ := d.winner(row.key) // set has written it
 	return d.splice(d.startWithComment(e), e.span.start, temporaryMark+row.comment+d.terminator())

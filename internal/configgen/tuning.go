@@ -31,8 +31,7 @@ type Tuning int
 const (
 	KeepTuning Tuning = iota
 	AddTuning
-	AddTuningWithoutComments // as release 1.1 did
-	RemoveTuning             // that an earlier attempt has left in the file
+	RemoveTuning // that an earlier attempt has left in the file
 )
 
 // withTuning replaces the rows that copy these keys from the brokers. A node's `settings` still win.

@@ -99,7 +99,7 @@ func controllerListeners(in input) (string, error) {
 	if KeepsListeners(now, name, in.node.Port) {
 		return now, nil
 	}
-	if in.settings.Earlier || Loopback(in.node.Host) {
+	if Loopback(in.node.Host) {
 		return controllerAddress(in)
 	}
 	return name + "://:" + strconv.Itoa(in.node.Port), nil
@@ -117,7 +117,7 @@ func controllerAddress(in input) (string, error) {
 
 // bindsToAll: the controllers' listener names no address of its own, so Kafka
 // would advertise what the machine calls itself, or refuse 0.0.0.0.
-func bindsToAll(in input) bool { return ListensOnAll(in.value("listeners")) && !in.settings.Earlier }
+func bindsToAll(in input) bool { return ListensOnAll(in.value("listeners")) }
 
 // ListensOnAll reports whether a single listener is bound to every address of its host.
 func ListensOnAll(listener string) bool {

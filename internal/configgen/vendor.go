@@ -17,7 +17,7 @@ const (
 func vendorRows(mode cluster.Mode) []row {
 	switch mode {
 	case cluster.ZKMigrating:
-		return []row{{op: opSet, key: linkTopic, when: func(in input) bool { return !in.settings.Earlier && ofConfluent(in.doc) }, value: text("true"),
+		return []row{{op: opSet, key: linkTopic, when: func(in input) bool { return ofConfluent(in.doc) }, value: text("true"),
 			reason: "without it Confluent Server does not start in migration mode", source: "Confluent Server: must have link coordinator enabled during migration"}}
 	case cluster.KRaft:
 		return []row{{op: opSet, key: ruleProviders, when: readsACLsFromZooKeeper, value: kraftProviders,
@@ -33,7 +33,7 @@ func ofConfluent(doc *Document) bool {
 
 func readsACLsFromZooKeeper(in input) bool {
 	value, _ := in.doc.Value(ruleProviders)
-	return !in.settings.Earlier && slices.Contains(list(value), "ZK_ACL")
+	return slices.Contains(list(value), "ZK_ACL")
 }
 
 func kraftProviders(in input) (string, error) {

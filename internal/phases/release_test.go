@@ -28,9 +28,8 @@ log.dirs=/meta/%[1]d
 `, id)
 }
 
-// The plan was approved under the first release, and migrator was upgraded before it wrote the
-// files.
-func TestFirstRelease_PlanContinuesAsApproved(t *testing.T) {
+// The approval does not record which migrations.yaml its files were rendered from.
+func TestFirstRelease_PlanWithOtherFilesConflicts(t *testing.T) {
 	snap := atRest()
 	p := built(t, cluster.Initial, snap).Plan
 	for i, a := range provisionStep(t, p).Actions {
@@ -39,13 +38,8 @@ func TestFirstRelease_PlanContinuesAsApproved(t *testing.T) {
 		}
 	}
 	s := begin(t).approved(p).s
-	if got, sure := planner.Rerendered(s, migration(), snap, nil, nil); len(got) != 0 || !sure {
-		t.Errorf("conflicts %q, certain %t, want none and true", got, sure)
-	}
-	other := migration()
-	other.Nodes[len(other.Nodes)-1].Settings = append(other.Nodes[len(other.Nodes)-1].Settings, config.Setting{Key: "num.io.threads", Value: "3"})
-	if got, _ := planner.Rerendered(s, other, snap, nil, nil); len(got) != 1 {
-		t.Errorf("with a changed config for one controller: %q, want one conflict", got)
+	if got, sure := planner.Rerendered(s, migration(), snap, nil, nil); len(got) != len(controllers()) || !sure {
+		t.Errorf("conflicts %q, certain %t, want one for each controller and true", got, sure)
 	}
 }
 

@@ -184,7 +184,7 @@ func (b *backBuilder) flagBack(of plan.Step) error {
 		if err := b.mayRestart(n, lack); err != nil {
 			return err
 		}
-		before, after, diff, err := b.AsEarlier().Render(n, cluster.KRaftMigrating) // the controller is in use: nothing else is new in its file
+		before, after, diff, err := b.Undoing(b.lastMigratingFile(n)).Render(n, cluster.KRaftMigrating)
 		if err != nil {
 			return err
 		}

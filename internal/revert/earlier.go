@@ -80,7 +80,7 @@ func (b *backBuilder) whyOutdated(n config.Node, backup facts.KeptFile, now []by
 	// The rendering would hide an edit that migrations.yaml repeats.
 	hidden := slices.DeleteFunc(changed.Keys(), func(key string) bool { return !configgen.GovernsDeletion(key) || len(n.SettingValues(key)) == 0 })
 	all, _ := b.in.Snapshot.Dynamic.Get()
-	for _, dynamic := range [][]configgen.Dynamic{nil, configgen.EffectiveDynamic(n.ID, all)} { // an earlier release wrote none
+	for _, dynamic := range [][]configgen.Dynamic{nil, configgen.EffectiveDynamic(n.ID, all)} { // they may have been set since
 		forward, err := b.RenderWith(n, mode, backup.SHA256, backup.Content, dynamic)
 		if err != nil {
 			why = err.Error()

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"migrator/internal/config"
+	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
@@ -48,6 +49,19 @@ func unknownFlag(s record.State, snap facts.Snapshot, inv cluster.Inventory) str
 		}
 	}
 	return ""
+}
+
+// lastMigratingFile returns a controller's newest saved file with migration enabled, or nil. That is
+// the expected file if an operator has removed the flag, and otherwise the one that finalize has replaced.
+func (b *backBuilder) lastMigratingFile(n config.Node) []byte {
+	known := b.in.State.Nodes[n.ID]
+	for _, sha := range []string{known.File, known.Migrating} {
+		file, _ := b.in.Content(sha) // a file that was not saved has no mode
+		if mode, _ := configgen.Mode(file, n.Role); mode == cluster.KRaftMigrating {
+			return file
+		}
+	}
+	return nil
 }
 
 // stoppedFirst orders the nodes for flagBack. No controller can restart until the stopped ones are

@@ -38,12 +38,6 @@ func (e *evaluator) makeOffer() offer {
 	if err != nil {
 		return offer{why: err.Error(), fault: err.Error()}
 	}
-	approved := e.rec.state.UnusedApproval().Digest
-	for in.As = planner.Release11; in.As <= planner.Release10 && approved != "" && approved != built.Plan.Digest; in.As++ {
-		if earlier, err := planner.Build(in); err == nil && earlier.Plan.Digest == approved {
-			built = earlier
-		}
-	}
 	return offer{built: &built}
 }
 

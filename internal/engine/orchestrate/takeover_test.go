@@ -5,14 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/planner"
-	"migrator/internal/phases/record"
 )
 
 func (f *fixture) pauseAfterBrokers(restarted int) {
@@ -78,29 +74,4 @@ func TestRebalancing_IsTheServicesJobUntilFinalize(t *testing.T) {
 			f.t.Errorf("finalize has left %s (%v)", file, err)
 		}
 	})
-}
-
-func TestSchedule_OfAnEarlierReleaseStartsUnchanged(t *testing.T) {
-	t.Parallel()
-	for _, tt := range []struct {
-		release    planner.Release
-		name, next string
-	}{{planner.Release10, "initial", "load"}, {planner.Release10, "load", "hybrid"}, {planner.Release11, "initial", "load"}} {
-		name, next := tt.name, tt.next
-		checkpointAt(t, name).fork(t, func(f *fixture) {
-			offered := f.expect("the offer", isOffered(name))
-			row, _ := catalog.Named(name)
-			earlier, err := planner.Build(planner.Inputs{Migration: f.c.Migration(), Snapshot: f.m.Facts(), ClusterID: *offered.ClusterID, Attempt: 1, Plan: row, As: tt.release})
-			if err != nil || earlier.Plan.Digest == offered.Plan.Digest {
-				f.t.Fatalf("the earlier plan %s does not differ: %v", name, err)
-			}
-			f.end()
-			scheduled := record.Scheduled{Plan: name, Digest: earlier.Plan.Digest, NotBefore: time.Now().Add(time.Minute)}
-			if _, err := f.store.Append(string(record.KindScheduled), "ann", 1, record.Body{Scheduled: &scheduled}, func(journal.Entry) error { return nil }); err != nil {
-				f.t.Fatal(err)
-			}
-			f.start()
-			f.expect("the next plan", isOffered(next))
-		})
-	}
 }

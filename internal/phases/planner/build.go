@@ -35,8 +35,6 @@ type Inputs struct {
 	Took         map[plan.StepKind][]float64 // seconds, measured in this migration
 	Nodes        record.Nodes                // as the journal has them
 	Memo         *Memo                       // of earlier plans of this migration
-	// As builds the plan as an earlier release did, for an approval that it has recorded.
-	As Release
 }
 
 // Built is a plan with the file contents its hashes stand for. Contents may
@@ -91,15 +89,14 @@ func (b *Builder) Sealed() (plan.Plan, error) {
 }
 
 type Builder struct {
-	In        Inputs
-	Steps     []plan.Step
-	Contents  map[string][]byte
-	common    *common // what all renderings of this plan share
-	Back      bool    // files of earlier modes are looked for, not made
-	earlier   bool    // configgen.Settings.Earlier
-	copiesAll bool    // see withholdingNothing
-	exposed   *exposed
-	minISR    int // see plan.Step; of the last rolling restart
+	In       Inputs
+	Steps    []plan.Step
+	Contents map[string][]byte
+	common   *common // what all renderings of this plan share
+	Back     bool    // files of earlier modes are looked for, not made
+	previous []byte  // configgen.Settings.Previous
+	exposed  *exposed
+	minISR   int // see plan.Step; of the last rolling restart
 	// only, if set, selects the nodes of a rolling restart in place of their files and modes.
 	only map[int32]bool
 }

@@ -87,8 +87,7 @@ func differs(a plan.Action, now []string) string {
 }
 
 // Rerendered lists nodes whose pending file would come out differently now
-// than the running plan has it: migrations.yaml or the program changed. What an
-// earlier release would write is as good: its plans go on as approved. A file
+// than the running plan has it, unless only the renderer has changed. A file
 // that is not as the plan found it is another gate's matter. sure is false while
 // a file cannot be read or is not as we know it (every broker's file goes into
 // every rendering): that says nothing about the configuration, and the
@@ -114,22 +113,20 @@ func Rerendered(s record.State, m config.Migration, snap facts.Snapshot, content
 			if !ok || !known || file.Exists != (a.Before != "") || file.Exists && file.SHA256 != a.Before {
 				continue
 			}
-			row, _ := catalog.Named(s.Run.Plan.Of)
-			render := func(b *Builder) (string, error) {
-				_, after, _, err := b.Edited(n, editOf(row, step))
-				return after, err
+			var now rendered
+			var err error
+			if row, _ := catalog.Named(s.Run.Plan.Of); row.Journey {
+				_, now.After, _, err = b.Edited(n, editOf(row, step))
+			} else if dynamic, unread := writtenAs(step, a, contents); unread == nil {
+				now, err = b.RenderWith(n, step.Mode, a.Before, file.Content, dynamic)
+			} else {
+				continue // nor could it be written
 			}
-			if !row.Journey {
-				dynamic, err := writtenAs(step, a, contents)
-				if err != nil {
-					continue // nor could it be written
-				}
-				render = func(b *Builder) (string, error) {
-					now, err := b.RenderWith(n, step.Mode, a.Before, file.Content, dynamic)
-					return now.After, err
-				}
+			same := now.After == a.After
+			if err == nil && !same {
+				same, err = stillApproved(s.Run.Rendering, m, n, a.After, contents)
 			}
-			switch same, err := b.stillApproved(s.Run.Rendering, n, a.After, contents, render); {
+			switch {
 			case err != nil:
 				out = append(out, fmt.Sprintf("%s: %v", step.ID, err))
 			case !same:

@@ -66,8 +66,7 @@ func writtenAs(step plan.Step, a plan.Action, contents Contents) ([]configgen.Dy
 }
 
 // Lossy lists the brokers that would lose a config, or fail to start, with the files that the
-// running plan has yet to write. Dynamic configs can change while a plan runs, and plans from
-// earlier releases ignored them.
+// running plan has yet to write. Dynamic configs can change while a plan runs.
 func Lossy(s record.State, m config.Migration, snap facts.Snapshot, contents Contents) []string {
 	all, known := snap.Dynamic.Get()
 	if s.Run == nil || s.Runs(plan.RevertRole) || s.Onward || !known {

@@ -48,7 +48,7 @@ type rendering struct {
 	dynamic     string // settings in force beside the file
 	back        bool   // configgen.Settings.InUse
 	adopted     bool   // configgen.Settings.Adopted
-	earlier     bool   // configgen.Settings.Earlier
+	previous    string // configgen.Settings.Previous
 	tuning      configgen.Tuning
 }
 

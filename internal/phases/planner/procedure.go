@@ -9,23 +9,13 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// Release is a release of migrator whose plans differ from today's.
-type Release int
-
-// The releases, newest first.
-const (
-	Current Release = iota
-	Release11
-	Release10
-)
-
 // selectSteps leaves out the steps that the procedure or the cluster does not need.
 func (in Inputs) selectSteps() catalog.Plan {
 	holder, _ := in.Snapshot.Holder.Get()
 	takenOver := in.Located != cluster.Initial && (holder.KRaft() || in.Snapshot.Migrated())
 	held, _ := in.Snapshot.Placeholder.Get() // by a plan of the other procedure, and only the hold's end removes it
 	p, documented := in.Plan, in.Migration.FollowsGuide() && !held
-	if in.As == Release10 || takenOver || documented {
+	if takenOver || documented {
 		p = p.WithoutHold()
 	}
 	if migrates := p.Name == string(cluster.Load) || p.Name == string(cluster.Hybrid); !documented || !migrates {
@@ -51,5 +41,5 @@ func (b *Builder) tuning() configgen.Tuning {
 	if b.In.Migration.FollowsGuide() {
 		return configgen.RemoveTuning
 	}
-	return map[Release]configgen.Tuning{Current: configgen.AddTuning, Release11: configgen.AddTuningWithoutComments}[b.In.As]
+	return configgen.AddTuning
 }

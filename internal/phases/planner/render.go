@@ -35,21 +35,9 @@ func (b *Builder) Render(n config.Node, mode cluster.Mode) (before, after string
 	return before, out.After, out.Diff, nil
 }
 
-// AsEarlier returns a Builder that renders like earlier releases; see configgen.Settings.Earlier.
-func (b Builder) AsEarlier() *Builder {
-	b.earlier = true
-	return b.withholdingNothing()
-}
-
-// withholdingNothing returns a Builder that copies one broker's credentials, as earlier releases
-// did. The controller-logins gate checks whether they work.
-func (b Builder) withholdingNothing() *Builder {
-	b.copiesAll = true
-	return b.as(Release10)
-}
-
-func (b Builder) as(r Release) *Builder {
-	b.In.As = r
+// Undoing returns a Builder that takes what finalize has removed from a controller's previous file.
+func (b Builder) Undoing(previous []byte) *Builder {
+	b.previous = previous
 	return &b
 }
 
@@ -68,11 +56,9 @@ func (b *Builder) RenderWith(n config.Node, mode cluster.Mode, before string, cu
 	if err != nil {
 		return rendered{}, err
 	}
-	if b.copiesAll {
-		shared.settings.InterBroker = shared.settings.InterBroker.WithholdingNothing()
-	}
-	key := rendering{node: n.ID, mode: mode, before: before, ibp: shared.settings.MetadataVersion, firstBroker: shared.firstBroker, earlier: b.earlier,
-		back: b.Back, adopted: b.In.Plan.Name == plan.Adoption, withheld: strings.Join(shared.settings.InterBroker.Withheld, " ")}
+	key := rendering{node: n.ID, mode: mode, before: before, ibp: shared.settings.MetadataVersion, firstBroker: shared.firstBroker,
+		previous: string(b.previous),
+		back:     b.Back, adopted: b.In.Plan.Name == plan.Adoption, withheld: strings.Join(shared.settings.InterBroker.Withheld, " ")}
 	if !key.back && !key.adopted {
 		key.tuning = b.tuning()
 	}
@@ -80,7 +66,7 @@ func (b *Builder) RenderWith(n config.Node, mode cluster.Mode, before string, cu
 		key.dynamic = configgen.Said(dynamic)
 	}
 	settings := shared.settings
-	settings.Dynamic, settings.Earlier, settings.Adopted = dynamic, b.earlier, key.adopted
+	settings.Dynamic, settings.Previous, settings.Adopted = dynamic, b.previous, key.adopted
 	settings.InUse, settings.Tuning = key.back, key.tuning
 	return b.In.Memo.render(key, n, current, settings)
 }

@@ -35,21 +35,13 @@ func RenderingOf(m config.Migration) record.Rendering {
 	return record.Rendering{Revision: revision, Config: Hash([]byte(text.String()))}
 }
 
-// stillApproved reports whether a node's approved file is what migrations.yaml asks for.
-func (b *Builder) stillApproved(then record.Rendering, n config.Node, hash string, contents Contents, render func(*Builder) (string, error)) (bool, error) {
-	switch now, err := render(b); {
-	case err != nil || now == hash:
-		return err == nil, err
-	case then.Revision == 0: // a release up to 1.1 has approved it
-		return slices.ContainsFunc([]*Builder{b.as(Release11), b.as(Release10), b.withholdingNothing(), b.AsEarlier()}, func(earlier *Builder) bool {
-			old, err := render(earlier)
-			return err == nil && old == hash
-		}), nil
-	case then.Revision == revision || then.Config != RenderingOf(b.In.Migration).Config:
+// stillApproved reports whether migrations.yaml still asks for a node's approved file, although
+// that differs from its present rendering.
+func stillApproved(then record.Rendering, m config.Migration, n config.Node, hash string, contents Contents) (bool, error) {
+	if then.Revision == revision || then.Config != RenderingOf(m).Config {
 		return false, nil
-	default:
-		return hasCurrentSecrets(n, hash, contents)
 	}
+	return hasCurrentSecrets(n, hash, contents)
 }
 
 func isSecret(s config.Setting) bool { return s.Secret != nil || configgen.Secret(s.Key) }

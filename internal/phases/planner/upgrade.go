@@ -24,11 +24,11 @@ func (b *Builder) Edited(n config.Node, edit configgen.Edit) (before, after stri
 	if !ok || !file.Exists {
 		return "", "", plan.Diff{}, fmt.Errorf("%s of %s cannot be read: %s", n.Properties, n.Name(), cmp.Or(f.Cause(), "it does not exist"))
 	}
-	settings := configgen.Settings{KafkaVersion: m.Kafka.Version, Earlier: b.earlier}
+	settings := configgen.Settings{KafkaVersion: m.Kafka.Version}
 	if edit == configgen.FindQuorum {
 		settings.Quorum = quorumOf(m)
 	}
-	out, err := b.In.Memo.render(rendering{node: n.ID, edit: edit, before: file.SHA256, earlier: b.earlier}, n, file.Content, settings)
+	out, err := b.In.Memo.render(rendering{node: n.ID, edit: edit, before: file.SHA256}, n, file.Content, settings)
 	if err != nil {
 		return "", "", plan.Diff{}, err
 	}

@@ -16,6 +16,7 @@ type Node struct {
 	File  string
 	Wrote bool
 	// Original and Migrating are a broker's files in ZooKeeper mode and in migration mode, for a revert.
+	// A controller has Migrating after finalize has written its file.
 	Original, Migrating string
 	// Reverted keeps both after a revert, as a model for a KRaft broker that appears later.
 	Reverted *plan.Member
@@ -115,6 +116,8 @@ func (n *Node) keepForRevert(a plan.Action, mode cluster.Mode, reverting bool) {
 			n.Reverted = &plan.Member{Node: *a.Node, Original: a.After, Migrating: n.Migrating}
 		}
 		n.Original, n.Migrating, n.Wrote = "", "", false
+	case mode == cluster.KRaftMigrating: // finalize records the file that it replaces
+		n.Migrating = ""
 	case reverting:
 	case mode == cluster.ZKMigrating:
 		n.Original, n.Migrating = cmp.Or(n.Original, a.Before), a.After

@@ -146,22 +146,25 @@ func restoreIfMirror(t *testing.T, dir string) string {
 }
 
 // In the fixture "scheduled", load was approved for 70 minutes after the start of virtual time.
-func TestReleasedDataDirectory_StartsItsScheduledPlan(t *testing.T) {
+// That plan did not hold the takeover, so its digest is not today's.
+func TestReleasedDataDirectory_OffersItsOutdatedScheduledPlanAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		due := time.Now().Add(70 * time.Minute)
 		sim := simcluster.New(simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second})
 		serveUntil(t, sim, t.TempDir(), offers("load"))
 		asProvisionedByRelease10(t, sim)
 		time.Sleep(time.Until(due) - time.Minute) // virtual
-		next := serveUntil(t, sim, unpackFixture(t, "ad08a1c9", "scheduled"), func(_ *orchestrate.Machine, st status.Status) bool {
-			if st.Step != nil && time.Now().Before(due) {
-				t.Fatalf("the plan started early: %s", st.Headline)
+		dir := unpackFixture(t, "ad08a1c9", "scheduled")
+		next := serveUntil(t, sim, dir, func(_ *orchestrate.Machine, st status.Status) bool {
+			if st.Step != nil {
+				t.Fatalf("a plan started without its approval: %s", st.Headline)
 			}
 			return st.RunStatus == status.NeedsApproval
 		})
-		if next.Plan.Name != "hybrid" {
+		if next.Plan.Name != "load" || next.Canceled == nil {
 			t.Errorf("%s needs approval; canceled: %+v", next.Plan.Name, next.Canceled)
 		}
+		serveUntil(t, sim, dir, offers("hybrid"))
 	})
 }
 
