@@ -104,7 +104,7 @@ promtool: ## install Prometheus and promtool into .lab, for the tests of metrics
 	@$(STAGE) "Getting Prometheus" sh test/monitoring/install.sh .lab/promtool
 
 update: ## rewrite golden files and docs/reference; review the diff before you commit it
-	$(GO) test ./internal/configgen ./internal/config ./internal/preflight/draft ./internal/preflight/privileges ./internal/phases/runbook ./web ./cmd/migrator -update
+	$(GO) test ./internal/configgen ./internal/config ./internal/datadir/schema ./internal/preflight/draft ./internal/preflight/privileges ./internal/phases/runbook ./web ./cmd/migrator -update
 	$(GO) test ./test/monitoring -run TestMetricsReference -update
 	$(GO) test ./test/compat ./internal/server/httpapi -run TestReleased -update
 

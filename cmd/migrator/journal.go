@@ -12,7 +12,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/datadir/journal"
-	"migrator/internal/history/evidence"
+	"migrator/internal/datadir/schema"
 	"migrator/internal/history/timeline"
 	"migrator/internal/phases/record"
 	"migrator/internal/server/client"
@@ -51,7 +51,7 @@ func newJournalCommand() *cobra.Command {
 }
 
 func printHistory(w io.Writer, entries []journal.Entry, everyRestart bool) error {
-	events, err := evidence.Events(entries)
+	events, err := schema.Events(entries)
 	if err != nil {
 		return err
 	}

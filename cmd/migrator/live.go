@@ -9,8 +9,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"migrator/internal/datadir/schema"
 	"migrator/internal/engine/status"
-	"migrator/internal/history/evidence"
 	"migrator/internal/history/timeline"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse"
@@ -49,7 +49,7 @@ func startLiveView(ctx context.Context, out io.Writer, c *client.Client, hint st
 		if err != nil {
 			return nil, err
 		}
-		return evidence.Events(entries)
+		return schema.Events(entries)
 	}
 	v.program = tea.NewProgram(liveModel{color: newScreen(out).color, hint: hint}, tea.WithOutput(out), tea.WithInput(nil), tea.WithoutSignalHandler(), tea.WithFPS(10))
 	go func() {

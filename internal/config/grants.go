@@ -54,19 +54,18 @@ func grantID(parts ...string) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))
 }
 
-// Allows reports whether a grant still gives its user a role. Earlier releases journaled no
-// grant, so an empty one matches any.
+// Allows reports whether a grant still gives its user a role.
 func (g Grants) Allows(name, grant string, role Role) bool {
 	if name == ServiceTokenUser {
 		return true
 	}
 	for _, u := range g.Users {
-		if strings.EqualFold(u.Name, name) && u.Role.Includes(role) && (grant == "" || grant == u.Grant()) {
+		if strings.EqualFold(u.Name, name) && u.Role.Includes(role) && grant == u.Grant() {
 			return true
 		}
 	}
 	return g.Login != nil && slices.ContainsFunc(g.Login.Roles, func(r LoginRole) bool {
-		return r.Role.Includes(role) && (grant == "" || grant == g.Login.Grant(r.Role))
+		return r.Role.Includes(role) && grant == g.Login.Grant(r.Role)
 	})
 }
 

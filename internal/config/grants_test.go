@@ -84,3 +84,14 @@ func TestListedGrants_AnOutdatedCopyKeepsNoAccess(t *testing.T) {
 		}
 	}
 }
+
+func TestAllows_NeedsTheGrantOfTheApproval(t *testing.T) {
+	ann := config.User{Name: "ann", Role: config.Approver, Hash: testHash}
+	login := &config.Login{Roles: []config.LoginRole{{Value: "sre", Role: config.Approver}}}
+	grants := config.Grants{Users: []config.User{ann}, Login: login}
+	for grant, want := range map[string]bool{ann.Grant(): true, login.Grant(config.Approver): true, "": false} {
+		if grants.Allows("ann", grant, config.Approver) != want {
+			t.Errorf("grant %q: want %t", grant, want)
+		}
+	}
+}

@@ -13,7 +13,7 @@ import (
 )
 
 // ComparesConfigs reports whether a step compares its brokers' effective configs before and after
-// their restart. Plans from earlier releases do not.
+// their restart.
 func ComparesConfigs(step plan.Step) bool { return slices.Contains(step.Done, gates.SettingsInForce) }
 
 // EffectiveConfigs returns the configs that a step must record before it stops its brokers, or nil

@@ -71,6 +71,7 @@ func (c Clock) judgeSoak(j gates.Judgement, snap facts.Snapshot, limits plan.Lim
 	out.reset, out.resetBy, out.interruption = strings.Join(texts[resets], "; "), strings.Join(names, ","), strings.Join(texts[interrupts], "; ")
 	if out.hold = strings.Join(slices.Concat(texts[interrupts], texts[pauses]), "; "); out.hold == "" && out.reset == "" {
 		out.hold = "the soak gates were not evaluated"
+		out.first[pauses] = gates.Reason{Summary: out.hold}
 	}
 	return out
 }

@@ -15,7 +15,7 @@ import (
 func timedOut(s record.State, in Situation, step plan.Step) record.Blocked {
 	set := gates.StepKey(step.ID, "done")
 	held := notPassingWhole(in, set)
-	b := record.Blocked{Step: step.ID, What: fmt.Sprintf("%s%s: %s", record.TimeoutPrefix, in.StepTimeout, held),
+	b := record.Blocked{Step: step.ID, What: fmt.Sprintf("no progress for %s: %s", in.StepTimeout, held), TimedOut: true,
 		Ends: ending(s, record.EndsWithGates)}
 	b.ToDo = thenRetry(in, b, "fix the cause")
 	v, _ := in.Judgement.Holding(set)

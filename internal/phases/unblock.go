@@ -41,7 +41,7 @@ func whileBlocked(s record.State, in Situation, now time.Time) Decision {
 	switch step, open := s.OpenStep(); {
 	case s.Blocked.Ends == record.EndsWithRepeat && open:
 		d = repeatRequests(s, step, in, now)
-	case s.Blocked.Ends == record.EndsWithGates && open && s.Blocked.TimedOut():
+	case s.Blocked.Ends == record.EndsWithGates && open && s.Blocked.TimedOut:
 		// The step's own repairs continue, and an exit is a better diagnosis than a timeout.
 		if d = await(s, step, in, now); len(d.Blocked.Exited) > 0 {
 			return d

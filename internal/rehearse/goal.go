@@ -2,11 +2,11 @@ package rehearse
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/datadir/schema"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/record"
@@ -30,11 +30,11 @@ func newGoal(to cluster.Phase, revert bool, entries []journal.Entry) (*goal, err
 		if e.Kind != string(record.KindApproved) {
 			continue
 		}
-		var body record.Body
-		if err := json.Unmarshal(e.Body, &body); err != nil {
-			return nil, fmt.Errorf("journal entry %d (%s): %w", e.Seq, e.Kind, err)
+		event, err := schema.Decode(e)
+		if err != nil {
+			return nil, err
 		}
-		p := body.Approved
+		p := event.Body.Approved
 		g.begun = g.begun || p != nil && !p.Plan.Revert
 		if p != nil && p.Plan.Revert && p.Plan.Phase == cluster.Initial {
 			g.returning, g.attempt = revert, e.Attempt

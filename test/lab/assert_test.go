@@ -85,7 +85,7 @@ func (op *operator) blockedByUncleanStop(s status.Status) bool {
 		case b.Outcome != nil:
 			unclean = unclean || b.Outcome.Unclean
 		case b.Blocked != nil:
-			timedOut = b.Blocked.TimedOut()
+			timedOut = b.Blocked.TimedOut
 		}
 	}
 	return unclean && !timedOut && !slices.ContainsFunc(s.Step.Batch, func(id int32) bool { return !op.brokerRuns(id) })

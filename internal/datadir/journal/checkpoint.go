@@ -13,8 +13,7 @@ import (
 )
 
 // bucketCheckpoints stores each migration's replayed state, so that startup need not read all
-// entries. A checkpoint is only a cache, and all entries are retained. Earlier releases ignore this
-// bucket and replay the entries.
+// entries. A checkpoint is only a cache, and all entries are retained.
 var bucketCheckpoints = []byte("kept")
 
 // checkpointHeaderBytes is the size of the header before the state: checksum, Seq and the digest of

@@ -16,7 +16,7 @@ import (
 
 const (
 	version      = 1       // of an Entry whose body lies in it
-	versionAside = 2       // of one whose body lies in Blobs; earlier programs refuse it as newer
+	versionAside = 2       // of one whose body lies in Blobs
 	maxBody      = 1 << 20 // bytes that lie in an entry
 	sumBytes     = 4
 )
@@ -24,6 +24,7 @@ const (
 // Entry is one record. Seq begins at 1 in each migration and has no gaps.
 type Entry struct {
 	V       int             `json:"v"`
+	Format  int             `json:"format,omitempty"` // of its writer
 	Seq     uint64          `json:"seq"`
 	Time    time.Time       `json:"time"`
 	Attempt int             `json:"attempt"`
@@ -52,7 +53,8 @@ func (s *Store) Append(migration, kind, actor string, attempt int, body any, now
 // entry exactly as a reader will get it, and must not use the store. If accept
 // returns an error or panics, nothing is written.
 func (s *Store) AppendIf(migration, kind, actor string, attempt int, body any, now time.Time, accept func(Entry) error) (Entry, error) {
-	entry, err := s.append(migration, Entry{V: version, Time: now.UTC(), Attempt: attempt, Kind: kind, Actor: actor}, body, accept)
+	entry := Entry{V: version, Format: s.stamp.Format, Time: now.UTC(), Attempt: attempt, Kind: kind, Actor: actor}
+	entry, err := s.append(migration, entry, body, accept)
 	if err != nil {
 		if s.unreadable[migration] == nil && s.known(kind) && !errors.Is(err, ErrRejected) {
 			s.unwritable.Store(&err)
@@ -110,7 +112,7 @@ func (s *Store) append(migration string, entry Entry, body any, accept func(Entr
 		if err := accept(entry); err != nil {
 			return fmt.Errorf("%w: %w", ErrRejected, err)
 		}
-		return bucket.Put(key(stored.Seq), value)
+		return errors.Join(s.stamp.write(tx.Bucket(bucketMeta)), bucket.Put(key(stored.Seq), value))
 	})
 	return entry, err
 }

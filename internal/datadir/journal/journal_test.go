@@ -56,8 +56,8 @@ func TestEntriesComeBackAsTheyWereWritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []Entry{
-		{V: 1, Seq: 1, Time: noon, Attempt: 1, Kind: "intent", Actor: "alice", Body: json.RawMessage(`{"broker":1}`)},
-		{V: 1, Seq: 2, Time: noon, Attempt: 1, Kind: "outcome", Actor: "alice", Body: json.RawMessage(`null`)},
+		{V: 1, Format: Format, Seq: 1, Time: noon, Attempt: 1, Kind: "intent", Actor: "alice", Body: json.RawMessage(`{"broker":1}`)},
+		{V: 1, Format: Format, Seq: 2, Time: noon, Attempt: 1, Kind: "outcome", Actor: "alice", Body: json.RawMessage(`null`)},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)

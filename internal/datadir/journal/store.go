@@ -25,7 +25,6 @@ import (
 const (
 	fileName   = "journal.db"
 	lockWait   = time.Second
-	formatOne  = 1 // of the file's buckets
 	dirMode    = fs.FileMode(0o700)
 	secretMode = fs.FileMode(0o600)
 )
@@ -34,7 +33,6 @@ var (
 	bucketMeta       = []byte("meta")
 	bucketMigrations = []byte("migrations")
 	keyStoreID       = []byte("store_id")
-	keyFormat        = []byte("format")
 )
 
 // Store is an open journal. Its methods may be called from any goroutine.
@@ -44,6 +42,7 @@ type Store struct {
 	known   func(kind string) bool
 	program func() ([]byte, error) // see program; read when first needed
 	id      string
+	stamp   Stamp // of this program
 	blobs   Blobs
 	dir     string // the data folder
 	// unreadable is why a migration's entries cannot be trusted. Only load writes it.
@@ -97,7 +96,7 @@ func open(dir string, known func(kind string) bool) (*Store, error) {
 	if err := checkWhole(path); err != nil {
 		return nil, err
 	}
-	s := &Store{known: known, program: sync.OnceValues(program), blobs: blobs, dir: dir, unreadable: map[string]error{}}
+	s := &Store{known: known, program: sync.OnceValues(program), stamp: OwnStamp(), blobs: blobs, dir: dir, unreadable: map[string]error{}}
 	if err := guarded(func() error { return s.load(path) }); err != nil {
 		if s.db != nil {
 			err = errors.Join(err, s.db.Close())
@@ -149,8 +148,7 @@ func initialise(path string) error {
 		if err != nil {
 			return err
 		}
-		format := binary.BigEndian.AppendUint32(nil, formatOne)
-		return errors.Join(meta.Put(keyStoreID, []byte(rand.Text())), meta.Put(keyFormat, format))
+		return errors.Join(meta.Put(keyStoreID, []byte(rand.Text())), OwnStamp().write(meta))
 	})
 	return errors.Join(err, db.Close())
 }
@@ -217,8 +215,8 @@ func (s *Store) load(path string) error {
 		if len(format) != 4 || len(meta.Get(keyStoreID)) == 0 {
 			return fmt.Errorf("%w: the file is not a journal", ErrDamaged)
 		}
-		if v := binary.BigEndian.Uint32(format); v > formatOne {
-			return fmt.Errorf("%w: its format is %d, but this release supports %d", ErrNewer, v, formatOne)
+		if err := (Stamp{int(binary.BigEndian.Uint32(format)), string(meta.Get(keyRelease))}).Check(); err != nil {
+			return err
 		}
 		s.id = string(meta.Get(keyStoreID))
 		return migrations.ForEachBucket(func(name []byte) error {

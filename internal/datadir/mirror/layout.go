@@ -4,7 +4,7 @@
 // A mirror consists of append-only and immutable files, so it needs no file locks or
 // memory maps, and it can be read while it is written:
 //
-//	mirror.json          the format and the ID of the journal
+//	mirror.json          the format, the release that wrote it, and the ID of the journal
 //	journal/N/owner      the token of the data directory that writes generation N
 //	journal/N/alive      changes while that service runs
 //	journal/N/starts     how often it has started since it was last stable
@@ -33,7 +33,6 @@ import (
 )
 
 const (
-	format    = 1
 	dirMode   = fs.FileMode(0o700)
 	fileMode  = fs.FileMode(0o600)
 	tokenFile = "mirror-owner" // in the data directory
@@ -44,8 +43,8 @@ const (
 var ErrTakenOver = errors.New("another service has claimed the mirror")
 
 type manifest struct {
-	Format int    `json:"format"`
-	Store  string `json:"store"`
+	journal.Stamp
+	Store string `json:"store"`
 }
 
 // Is reports whether dir is a mirror.
@@ -62,10 +61,18 @@ func readManifest(dir string) (m manifest, err error) {
 		return m, err
 	case json.Unmarshal(data, &m) != nil || m.Store == "":
 		return m, fmt.Errorf("%s is corrupt", path)
-	case m.Format != format:
-		return m, fmt.Errorf("%s has format %d, but this release supports %d", path, m.Format, format)
 	}
-	return m, nil
+	return m, m.Check()
+}
+
+// writeManifest precedes the store's entries, so that a standby of an earlier release refuses them.
+// It writes nothing if the mirror has this format already.
+func writeManifest(dir string, store *journal.Store) error {
+	if m, _ := readManifest(dir); m.Format == journal.Format && m.Store == store.ID() {
+		return nil
+	}
+	text, _ := json.Marshal(manifest{journal.OwnStamp(), store.ID()}) // numbers and strings always marshal
+	return atomicfile.Write(filepath.Join(dir, "mirror.json"), text, fileMode)
 }
 
 // generation is one owner's copy of the journal.

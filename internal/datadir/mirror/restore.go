@@ -84,8 +84,10 @@ func (p Pair) Heartbeat() (string, error) {
 }
 
 // Prefetch copies the blobs and the other files ahead of a takeover, to keep that short.
+// It fails if the owner has been upgraded to a format that this release cannot take over.
 func (p Pair) Prefetch() error {
-	return errors.Join(copyBlobs(p.Mirror, p.Data), copyOthers(filepath.Join(p.Mirror, "files"), p.Data))
+	_, err := readManifest(p.Mirror)
+	return errors.Join(err, copyBlobs(p.Mirror, p.Data), copyOthers(filepath.Join(p.Mirror, "files"), p.Data))
 }
 
 // Candidate is the mirror's journal, restored next to that of the data directory.

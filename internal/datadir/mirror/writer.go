@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -13,7 +12,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"migrator/internal/base/atomicfile"
 	"migrator/internal/base/sleep"
 	"migrator/internal/datadir/journal"
 )
@@ -173,6 +171,9 @@ func (w *Writer) sync() error {
 		if w.ends, err = g.prefixOf(w.store); err != nil {
 			return err
 		}
+		if err := writeManifest(w.dir, w.store); err != nil {
+			return err
+		}
 	}
 	// A blob is stored before the entry that names it, so the heads are read first.
 	heads, err := w.store.Heads()
@@ -212,8 +213,7 @@ func (w *Writer) own() (generation, error) {
 // ownFrom continues from the newest generation that was seen, which may be outdated.
 func (w *Writer) ownFrom(g generation) (generation, error) {
 	if g.number == 0 {
-		text, _ := json.Marshal(manifest{format, w.store.ID()}) // a number and a string always marshal
-		if err := atomicfile.Write(filepath.Join(w.dir, "mirror.json"), text, fileMode); err != nil {
+		if err := writeManifest(w.dir, w.store); err != nil {
 			return g, err
 		}
 		// The token stays the same: an empty mount point may be hidden by the real mirror again.

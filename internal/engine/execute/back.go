@@ -12,7 +12,6 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/record"
 	"migrator/internal/zkread"
 )
 
@@ -122,7 +121,7 @@ func (e *Executor) revertZnodes(ctx context.Context, t Task) (Result, error) {
 // ZooKeeper was compared with the metadata log at exactly that offset. The transaction is
 // conditional on the version of /migration, so the offset cannot change after this check.
 func (t Task) checkCompared(migration string, offset int64) error {
-	if offset <= 0 || t.Compared != nil && (*t.Compared == offset || *t.Compared == record.AnyOffset) {
+	if offset <= 0 || t.Compared != nil && *t.Compared == offset {
 		return nil
 	}
 	return fmt.Errorf("no znode was deleted: /migration is at offset %d, and ZooKeeper was not compared with the KRaft metadata log at that offset, "+

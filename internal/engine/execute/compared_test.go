@@ -2,8 +2,6 @@ package execute
 
 import (
 	"testing"
-
-	"migrator/internal/phases/record"
 )
 
 func TestCheckCompared(t *testing.T) {
@@ -12,12 +10,11 @@ func TestCheckCompared(t *testing.T) {
 		offset   int64
 		allowed  bool
 	}{
-		"nothing was migrated":                 {nil, -1, true},
-		"a plan without the step compare":      {nil, 498, false},
-		"the compared offset":                  {new(int64(498)), 498, true},
-		"a controller has written since":       {new(int64(498)), 499, false},
-		"migrated after the comparison":        {new(int64(0)), 498, false},
-		"compared by a release before offsets": {new(record.AnyOffset), 498, true},
+		"nothing was migrated":            {nil, -1, true},
+		"a plan without the step compare": {nil, 498, false},
+		"the compared offset":             {new(int64(498)), 498, true},
+		"a controller has written since":  {new(int64(498)), 499, false},
+		"migrated after the comparison":   {new(int64(0)), 498, false},
 	} {
 		if err := (Task{Compared: c.compared}).checkCompared("payments", c.offset); (err == nil) != c.allowed {
 			t.Errorf("%s: %v", name, err)

@@ -17,6 +17,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 	"migrator/internal/quorum/metadir"
 	"migrator/internal/remote"
 )
@@ -75,7 +76,10 @@ func (e *Executor) awaitDualWrite(ctx context.Context, _ Task) (Result, error) {
 // saveFinalImage reads the stopped controllers' logs, because clients keep changing metadata
 // between the last poll and the stop.
 func (e *Executor) saveFinalImage(ctx context.Context, t Task) (Result, error) {
-	logs, unread := e.controllerLogs(ctx, t.Step)
+	if t.Step.Kind == plan.Compare && t.Kept != nil { // only the revert that stopped them knew their high watermark
+		return Result{Detail: "the image from the stop of the controllers is used"}, nil
+	}
+	logs, unread := e.controllerLogs(ctx, t.Nodes)
 	image, err := finalImage(logs, e.committed.Load())
 	switch {
 	case err == nil && (t.Kept == nil || image.Offset >= t.Kept.Offset):
@@ -93,7 +97,7 @@ func (e *Executor) saveFinalImage(ctx context.Context, t Task) (Result, error) {
 }
 
 // controllerLogs has an entry for each controller, which is nil if its log cannot be read.
-func (e *Executor) controllerLogs(ctx context.Context, step plan.Step) ([]*kraftlog.Stored, error) {
+func (e *Executor) controllerLogs(ctx context.Context, nodes record.Nodes) ([]*kraftlog.Stored, error) {
 	ctx, cancel := context.WithTimeout(ctx, finalLogLimit)
 	defer cancel()
 	controllers := slices.DeleteFunc(slices.Clone(e.m.Nodes), func(n config.Node) bool { return n.Role != cluster.Controller })
@@ -102,7 +106,7 @@ func (e *Executor) controllerLogs(ctx context.Context, step plan.Step) ([]*kraft
 	for i, n := range controllers {
 		wg.Go(func() {
 			defer panics.Contain(ctx)
-			if logs[i], errs[i] = e.controllerLog(ctx, n, step); errs[i] != nil {
+			if logs[i], errs[i] = e.controllerLog(ctx, n, nodes[n.ID].Archives); errs[i] != nil {
 				errs[i] = fmt.Errorf("%s: %w", nodectl.Label(n), errs[i])
 			}
 		})
@@ -111,12 +115,13 @@ func (e *Executor) controllerLogs(ctx context.Context, step plan.Step) ([]*kraft
 	return logs, errors.Join(errs...)
 }
 
-func (e *Executor) controllerLog(ctx context.Context, n config.Node, step plan.Step) (*kraftlog.Stored, error) {
+func (e *Executor) controllerLog(ctx context.Context, n config.Node, archives []string) (*kraftlog.Stored, error) {
 	disk, ok := e.nodes[n.ID].(remote.Disk)
 	if !ok {
 		return nil, remote.ErrByHand
 	}
-	for _, dir := range logPlaces(n, step) {
+	// The archives come first, because a container may have formatted the original directory again.
+	for _, dir := range slices.Concat(archives, n.LogDirs) {
 		folder, err := metadir.Folder(ctx, disk, dir)
 		if err != nil {
 			return nil, err
@@ -126,19 +131,6 @@ func (e *Executor) controllerLog(ctx context.Context, n config.Node, step plan.S
 		}
 	}
 	return nil, errors.New("log_dirs contain no readable metadata log")
-}
-
-// logPlaces are the directories that may have a controller's metadata log. The archives come
-// first, because a container may have formatted the original directory again. That directory
-// still has the log in a plan of an earlier release, which reads it before it is archived.
-func logPlaces(n config.Node, step plan.Step) []string {
-	var dirs []string
-	for _, a := range step.Actions {
-		if a.Kind == plan.Archive && *a.Node == n.ID {
-			dirs = append(dirs, a.Argv[len(a.Argv)-1], a.Inside())
-		}
-	}
-	return append(dirs, n.LogDirs...)
 }
 
 // finalImage includes every metadata record that may have been committed: those that a majority

@@ -56,7 +56,7 @@ func TestControllerLog_IsReadFromItsArchive(t *testing.T) {
 		e.nodes[7] = remote.NewLocal()
 		final.Write(t, place(task.Action), 7, 1)
 		kraftlogtest.Log{}.Elect(1).Write(t, v.mount, 7, 1) // formatted again by its container
-		log, err := e.controllerLog(t.Context(), config.Node{Node: cluster.Node{ID: 7}, LogDirs: []string{v.mount}}, task.Step)
+		log, err := e.controllerLog(t.Context(), config.Node{Node: cluster.Node{ID: 7}, LogDirs: []string{v.mount}}, task.Action.Archives())
 		if err != nil || log.Position != final.Position {
 			t.Errorf("%s: read %+v, %v; want the log that ends at %+v", name, log, err, final.Position)
 		}

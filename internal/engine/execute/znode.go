@@ -279,7 +279,7 @@ type seenLock struct {
 	instance string
 }
 
-// lockContent has no "store" field: earlier releases take over a lock that names their store.
+// lockContent is the data of the lock znode.
 type lockContent struct {
 	Owner    string `json:"owner"`
 	Instance string `json:"instance"`

@@ -113,8 +113,11 @@ func (x *runner) intend(a plan.Action, i record.Intent) bool {
 }
 
 func (x *runner) task(step plan.Step, a plan.Action, restore bool) execute.Task {
-	return execute.Task{Step: step, Action: a, Member: x.rec.state.Member(), ClusterID: x.rec.state.ClusterID, Try: x.rec.state.Run.Actions[a.ID].Tries, Restore: restore, Sync: x.eval.Judgement.Sync.Limits,
-		Cursors: x.rec.state.Run.Baseline.Cursors, Snapshot: x.eval.Snapshot, NotPreferred: x.eval.keptLeaders(), Kept: x.eval.kept, Compared: x.rec.state.Run.Compared, StaleQuotas: x.rec.state.Run.StaleQuotas, Lost: x.rec.state.LostNodes(), Software: x.rec.state.Nodes.Software(), LogLevels: x.rec.state.LogLevels, HookEnv: planner.HookEnv(x.cfg, x.rec.state.Run.Plan)}
+	s := x.rec.state
+	return execute.Task{Step: step, Action: a, Restore: restore, Try: s.Run.Actions[a.ID].Tries,
+		ClusterID: s.ClusterID, Member: s.Member(), Nodes: s.Nodes, Lost: s.LostNodes(), Software: s.Nodes.Software(), LogLevels: s.LogLevels,
+		Cursors: s.Run.Baseline.Cursors, Compared: s.Run.Compared, StaleQuotas: s.Run.StaleQuotas, HookEnv: planner.HookEnv(x.cfg, s.Run.Plan),
+		Snapshot: x.eval.Snapshot, Sync: x.eval.Judgement.Sync.Limits, NotPreferred: x.eval.keptLeaders(), Kept: x.eval.kept}
 }
 
 // spawn performs one action beside the loop. Its context outlives a drain: an

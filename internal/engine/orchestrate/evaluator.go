@@ -1,10 +1,10 @@
 package orchestrate
 
 import (
-	"encoding/json"
 	"fmt"
 	"time"
 
+	"migrator/internal/datadir/schema"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/kafka/traffic"
@@ -152,13 +152,10 @@ func (e *evaluator) loadKept() error {
 	if err != nil {
 		return fmt.Errorf("saved metadata image of %s: %w", e.cfg.Name, err)
 	}
-	var image kraftlog.Image
-	if err := json.Unmarshal(raw, &image); err != nil {
+	image, err := schema.Image(raw)
+	if err != nil {
 		return fmt.Errorf("saved metadata image of %s: %w", e.cfg.Name, err)
 	}
-	e.kept, e.keptIn = &image, e.rec.state.Attempt
-	if !e.kept.HasOffset { // this format has only topics, so configs would appear lost while no controller runs
-		return fmt.Errorf("%s has a revert in progress that an earlier release of migrator started: complete it with that release", e.cfg.Name)
-	}
+	e.kept, e.keptIn = image, e.rec.state.Attempt
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"migrator/internal/datadir/journal"
+	"migrator/internal/datadir/schema"
 	"migrator/internal/phases"
 	"migrator/internal/phases/record"
 )
@@ -49,15 +50,11 @@ func (j *recorder) restore() (err error) {
 
 // replay returns the state after a stored entry. It does not modify s.
 func replay(s record.State, e journal.Entry) (record.State, error) {
-	event, err := decode(e)
+	event, err := schema.Decode(e)
 	if err != nil {
 		return s, err
 	}
 	return record.Apply(s, event)
-}
-
-func decode(e journal.Entry) (record.Event, error) {
-	return record.Event{Seq: e.Seq, Time: e.Time, Attempt: e.Attempt, Actor: e.Actor, Kind: record.Kind(e.Kind)}.WithBody(e.Body)
 }
 
 // checkpoint stores the state periodically. A failure loses nothing, because the next startup

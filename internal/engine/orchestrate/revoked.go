@@ -11,7 +11,7 @@ func (e *env) whyRevoked(role config.Role, users ...record.Approver) string {
 	for _, u := range users {
 		authenticated := u.Grant != "" || u.From != ""
 		if grants != nil && authenticated && !grants.Allows(u.Name, u.Grant, role) {
-			return "the access of " + u.Name + " was revoked or changed"
+			return "the access of " + u.Name + " was revoked, was changed or cannot be verified"
 		}
 	}
 	return ""

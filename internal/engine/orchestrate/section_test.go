@@ -124,7 +124,7 @@ func (j earlierRelease) Append(kind, actor string, attempt int, body any, accept
 			return s.Kind == plan.Drain || s.Kind == plan.Compare || s.Kind == plan.Follow
 		})
 		for i, s := range a.Plan.Steps {
-			if a.Plan.Steps[i].Section = ""; s.Kind == plan.StopControllers {
+			if s.Kind == plan.StopControllers {
 				a.Plan.Steps[i].Before = nil
 			}
 		}

@@ -67,7 +67,6 @@ type Blobs interface {
 
 // prepare derives what many parts of a status need.
 func (in *Input) prepare() {
-	in.State.Blocked = withLegacyNames(in.State.Blocked, in.Name)
 	in.Inventory, in.stopped = in.Config.Inventory(), in.State.Stopped()
 	in.held = in.Hold != nil || phases.Paused(in.State)
 	in.leader = in.Snapshot.Leader(in.Inventory.Controllers)

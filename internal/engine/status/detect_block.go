@@ -22,10 +22,11 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	p := recordedBlock(in)
 	// A broker that died also fails the gate inventory, which is no fault of migrations.yaml.
 	if i := slices.IndexFunc(found, func(c Problem) bool {
-		return c.causeID != "" && c.ID != FileEdited && (b.TimedOut() || c.rank <= urgent && slices.Contains(c.Gates, b.Gate))
+		explainsBlock := b.TimedOut || c.rank <= urgent && slices.Contains(c.Gates, b.Gate)
+		return explainsBlock && c.causeID != "" && c.ID != FileEdited
 	}); i >= 0 {
 		p = found[i]
-		if p.Explains, p.Severity, p.causeID = []ConditionID{p.ID}, SeverityNone, ""; b.TimedOut() {
+		if p.Explains, p.Severity, p.causeID = []ConditionID{p.ID}, SeverityNone, ""; b.TimedOut {
 			p.Cause = strings.TrimSuffix(p.Cause, ".") + "; the step timed out after " + formatDuration(in.StepTimeout)
 			if !b.Automatic() {
 				p = p.finally("Then run `" + retryAct(in).CLI + "`.")
@@ -47,7 +48,7 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	if !slices.ContainsFunc(rivals, func(c Problem) bool { return c.rank == outage && independentOfBlock(in, c) }) {
 		return []Problem{p}
 	}
-	if p.rank = secondary; b.TimedOut() {
+	if p.rank = secondary; b.TimedOut {
 		p = Problem{ID: StepBlocked, Since: b.At, rank: secondary, Headline: "The step has timed out.", Cause: "it made no progress for " + formatDuration(in.StepTimeout)}.
 			running("Run %s.", retryAct(in))
 		if b.Automatic() {
@@ -65,14 +66,14 @@ func awaitsOnlyRetry(in *Input) bool {
 
 func recordedBlock(in *Input) Problem {
 	b := in.State.Blocked
-	if b.TimedOut() && awaitsOnlyRetry(in) {
+	if b.TimedOut && awaitsOnlyRetry(in) {
 		const headline = "The step timed out, but its gates pass now."
 		if b.Automatic() {
 			return Problem{Headline: headline, Cause: "they must pass in several polls in a row", Action: "Wait for the next polls."}
 		}
 		return Problem{Headline: headline, Cause: "this plan does not continue automatically after a timeout"}.running("Run %s.", retryAct(in))
 	}
-	p := Problem{Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step is blocked and needs your attention."), Cause: cmp.Or(b.Why, b.What), Action: cmp.Or(b.Action, b.ToDo)}
+	p := Problem{Headline: b.Headline, Cause: b.Why, Action: cmp.Or(b.Action, b.ToDo)}
 	if v, _ := in.Judgement.Verdict(b.Gate); v.Result == gates.Fail && v.Profile().Has(gates.TimedSummary) {
 		p.Cause = v.Reason().Summary
 	}
@@ -95,7 +96,7 @@ func recordedBlock(in *Input) Problem {
 			p.Cause += " Now, " + uncapitalize(describeNodes(in, down).Headline)
 		}
 	}
-	if step.Kind == plan.DrillStep && b.Step != "" && !b.TimedOut() {
+	if step.Kind == plan.DrillStep && b.Step != "" && !b.TimedOut {
 		p.Cause = "at " + formatClock(b.At) + ", " + p.Cause + currentLeader(in)
 		return p.running("Run %s and follow its advice. When all controllers are healthy, run "+cmdline.For(in.Name, "migrator retry").Code()+" to repeat the drill.", quorumAct(in))
 	}
@@ -132,7 +133,7 @@ func independentOfBlock(in *Input, p Problem) bool {
 		return true
 	case QuorumUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR:
 		p.Nodes = awaitedNodes(in, p)
-		return len(lists.Without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && in.State.Blocked.TimedOut()
+		return len(lists.Without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && in.State.Blocked.TimedOut
 	case CanaryCannotWrite:
 		return len(lists.Without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && (len(step.Batch) == 0 || p.Since.After(in.State.Blocked.At))
 	case SafetyAlarm: // the step may have left a node down

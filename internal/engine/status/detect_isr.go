@@ -62,7 +62,10 @@ func describeLagging(in Input) Problem {
 	c.Cause += backlog
 	// After an override, another gate begins to wait for the same replicas.
 	overridden := slices.ContainsFunc(in.State.Accepted, func(a gates.Acceptance) bool { return gates.ProfileOf(a.Gate).Has(gates.AboutISR) })
-	overdue := (waited > minSlowDuration || overridden || anyGate(held, gates.Overdue)) && !shrinking && !stillLoading(&in) && !delayedBySync(&in) || in.State.Blocked != nil && in.State.Blocked.TimedOut()
+	slow := waited > minSlowDuration || overridden || anyGate(held, gates.Overdue)
+	explained := shrinking || stillLoading(&in) || delayedBySync(&in)
+	timedOut := in.State.Blocked != nil && in.State.Blocked.TimedOut
+	overdue := slow && !explained || timedOut
 	if len(held) == 0 {
 		c.Headline, c.causeID = outOfISR, ""
 	}

@@ -35,7 +35,7 @@ func describeStalledSoak(in *Input, _ []subject) Problem {
 	if in.Clock.Held.IsZero() {
 		return describeSoakReset(in)
 	}
-	p := soakCause(in, in.Clock.PauseReason())
+	p := soakCause(in, in.Clock.PausedBy)
 	p.Headline, p.Since = "The soak clock has been paused since "+formatClock(in.Clock.Held)+".", in.Clock.Held
 	p.Action += " The clock resumes after its gates have passed in consecutive polls."
 	return p
@@ -50,7 +50,7 @@ func recentSoakReset(in *Input, _ []Problem) []Problem {
 }
 
 func describeSoakReset(in *Input) Problem {
-	reason := in.Clock.ResetReason()
+	reason := in.Clock.ResetBy
 	if v, ok := in.Judgement.Holding(phases.SoakSet); ok && v.Result == gates.Fail {
 		reason = v.Reason() // the current failure takes priority
 	}

@@ -138,11 +138,11 @@ func soakOf(in Input) *Soak {
 	}
 	out := &Soak{Phase: k.Phase, RequiredSeconds: k.Required.Seconds(), ElapsedSeconds: max(k.Elapsed, in.Clock.Elapsed).Seconds()}
 	if in.Clock.RestartedBecause != "" {
-		out.RestartedBecause, out.ResetBy = &in.Clock.RestartedBecause, in.Clock.ResetReason()
+		out.RestartedBecause, out.ResetBy = &in.Clock.RestartedBecause, in.Clock.ResetBy
 		out.ElapsedSeconds = in.Clock.Elapsed.Seconds()
 	}
 	if in.Clock.PausedBecause != "" {
-		out.PausedBecause, out.PausedBy = &in.Clock.PausedBecause, in.Clock.PauseReason()
+		out.PausedBecause, out.PausedBy = &in.Clock.PausedBecause, in.Clock.PausedBy
 	}
 	return out
 }

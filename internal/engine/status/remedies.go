@@ -105,7 +105,7 @@ func (p Problem) replaces(in *Input, r Remedy) bool {
 	if p.ID == r.Problem || p.Recovering || len(lists.Without(r.revives, p.Nodes)) > 0 {
 		return false
 	}
-	failedStep := p.ID == StepBlocked && in.State.Blocked.Gate == "" && !in.State.Blocked.TimedOut()
+	failedStep := p.ID == StepBlocked && in.State.Blocked.Gate == "" && !in.State.Blocked.TimedOut
 	knowsWhyDown := len(r.revives) > 0 && (failedStep || p.ID == diskEmpty)
 	return knowsWhyDown || slices.Contains(p.Explains, r.Problem)
 }

@@ -206,7 +206,6 @@ func TestStory_HeadlineAndReason(t *testing.T) {
 			offerPlan(in, rollPlan(cluster.Hybrid, 1))
 		}, StoryWaiting, "Producers have been unable to write for 25 s.", "the canary's produce requests are not acknowledged"},
 		{"a broker died", cluster.Hybrid, blocked(record.Blocked{Headline: "Broker 2 exited after it was started.", Why: "No space left on device", ToDo: "free the disk"}), StoryStopped, "Broker 2 exited after it was started.", "No space left on device"},
-		{"block recorded by an earlier release", cluster.Hybrid, blocked(record.Blocked{What: "files: changed", Gate: gates.FilesOurs}), StoryStopped, "A node's properties file was modified outside migrator.", "files: changed"},
 		{"manual action", cluster.Load, func(in *Input) {
 			p := rollPlan(cluster.Hybrid, 2)
 			p.Steps[0].Actions = []plan.Action{{ID: "start-2", Kind: plan.Start, Node: ptr(int32(2)), Manual: true}}
@@ -218,11 +217,13 @@ func TestStory_HeadlineAndReason(t *testing.T) {
 		{"soak clock paused", cluster.DualWrite, func(in *Input) {
 			startRun(in, soak, "soak-end")
 			in.Clock.PausedBecause, in.Clock.Held = "canary: stalled", moment
+			in.Clock.PausedBy = gates.Reason{Gate: gates.CanaryHealthy, Summary: "stalled"}
 			failGate(in, gates.CanaryHealthy, "stalled")
 		}, StoryWaiting, "The soak clock has been paused since 12:00 UTC.", strings.TrimSuffix(faultOf(gates.CanaryHealthy), ".") + ": stalled"},
 		{"soak reset", cluster.DualWrite, func(in *Input) {
 			startRun(in, soak, "soak-end")
 			in.Clock.RestartedBecause, in.Clock.Begun = "broker 1 restarted unexpectedly", moment
+			in.Clock.ResetBy = gates.Reason{Summary: in.Clock.RestartedBecause}
 		}, StoryWorking, "The soak was reset at 12:00 UTC.", "a fault that has since ended (broker 1 restarted unexpectedly)"},
 		{"drill in progress", cluster.DualWrite, func(in *Input) { startRun(in, soak, "drill-clean") }, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"},
 		{"controller is down during a drill", cluster.DualWrite, func(in *Input) {

@@ -7,6 +7,7 @@ import (
 	"migrator/internal/base/buildinfo"
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/datadir/schema"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
@@ -22,7 +23,7 @@ func Build(entries []journal.Entry, cfg config.Migration, ended ...record.Condit
 	b.pack.Waivers, b.pack.Rehearsals = waivers(cfg), []Rehearsed{}
 	b.pack.Shape = plan.Shape{KafkaVersion: cfg.Kafka.Version, Batch: cfg.Roll.Batch, Turns: []plan.Turn{}}
 	state := record.New()
-	events, err := Events(entries)
+	events, err := schema.Events(entries)
 	if err != nil {
 		return Pack{}, err
 	}

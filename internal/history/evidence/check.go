@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/limit"
-	"migrator/internal/phases/record"
+	"migrator/internal/datadir/schema"
 )
 
 // Checksum is the SHA-256 of a pack's SHA256SUMS, and so of the whole pack.
@@ -62,16 +62,16 @@ func readVerified(dir string, listed map[string]bool) (Pack, error) {
 	if err := json.Unmarshal(data, &p); err != nil {
 		return p, fmt.Errorf("read %s of the evidence pack %s: %w", packFile, dir, err)
 	}
-	p.restoreRecordCounts()
+	p.decodeRecords()
 	return p, nil
 }
 
-// restoreRecordCounts upgrades a pack of the first release, which has the canary's counts only as text.
-func (p Pack) restoreRecordCounts() {
+// decodeRecords passes each attempt's counts through the schema.
+func (p Pack) decodeRecords() {
 	for _, step := range p.Steps {
 		for _, action := range step.Actions {
 			for i, try := range action.Tries {
-				action.Tries[i].Records = record.Outcome{OK: try.OK != nil && *try.OK, Detail: try.Detail, Records: try.Records}.ReadBack()
+				action.Tries[i].Records = schema.Records(try.Records, try.Detail)
 			}
 		}
 	}

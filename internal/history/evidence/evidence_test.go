@@ -113,7 +113,7 @@ func TestTheEvidenceTellsWhatTheJournalHolds(t *testing.T) {
 		Canary:      facts.Felt{Sent: 25, Acked: 24, Lost: 1, Unchecked: 3, LongestStallMS: 2000},
 		Waivers:     []Waiver{{Code: "MIG283", Reason: "scratch topics"}},
 		Accepted:    []Accepted{{At: at(1), By: "ann", Gate: "isr-full", Subjects: []string{"x-0"}, Reason: "scratch"}},
-		Blocked:     []Blocked{{At: at(10), What: "no progress", ToDo: "look", Until: ptr(at(11)), By: "ben"}},
+		Blocked:     []Blocked{{At: at(10), Headline: "A step was blocked.", What: "no progress", ToDo: "look", Until: ptr(at(11)), By: "ben"}},
 		Shape:       plan.Shape{KafkaVersion: "3.9.2", Turns: []plan.Turn{}},
 		Rehearsals:  []Rehearsed{{At: at(14), By: "ann", Rehearsal: gates.Rehearsal{Pack: "p", Name: "staging"}}},
 		Files:       []FileSums{{Node: 1, Path: "/etc/kafka/server.properties", Before: "sha-old", After: "sha-new"}},

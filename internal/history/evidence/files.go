@@ -12,6 +12,7 @@ import (
 
 	"migrator/internal/configgen"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/datadir/schema"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -99,14 +100,12 @@ func writes(entries []journal.Entry) ([]FileSums, error) {
 	out := []FileSums{}
 	var now, suspended plan.Plan
 	for _, e := range entries {
-		var body record.Body
-		if len(e.Body) == 0 {
-			continue
+		event, err := schema.Decode(e)
+		if err != nil {
+			return nil, err
 		}
-		if err := json.Unmarshal(e.Body, &body); err != nil {
-			return nil, fmt.Errorf("journal entry %d (%s): %w", e.Seq, e.Kind, err)
-		}
-		switch kind := record.Kind(e.Kind); {
+		body := event.Body
+		switch kind := event.Kind; {
 		case body.Approved != nil:
 			now, suspended = body.Approved.Plan, now
 		case now.Is(plan.NodeRole) && (kind == record.KindPlanDone || kind == record.KindPlanVoid):

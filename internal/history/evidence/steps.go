@@ -87,7 +87,7 @@ func (b *builder) outcome(o record.Outcome, at time.Time) {
 	if last.Outcome != nil {
 		return // a node that was to be started again was found running: nothing was tried
 	}
-	last.Outcome, last.OK, last.Detail, last.Records, last.Probed = &at, &o.OK, o.Detail, o.ReadBack(), o.Probed
+	last.Outcome, last.OK, last.Detail, last.Records, last.Probed = &at, &o.OK, o.Detail, o.Records, o.Probed
 }
 
 func verdicts(seen []record.Seen) []Verdict {
@@ -98,7 +98,7 @@ func verdicts(seen []record.Seen) []Verdict {
 	return out
 }
 
-// noteExits marks the starts whose processes exited. Older journals name them only at the retry.
+// noteExits marks the starts whose processes exited. A block names them, or else the retry that repeats them.
 func (b *builder) noteExits(before record.State, body record.Body) {
 	step, _ := before.OpenStep()
 	for _, id := range slices.Concat(cmp.Or(body.Blocked, new(record.Blocked)).Exited, cmp.Or(body.Retried, new(record.Retried)).Starts) {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// stored is the saved form. A release that does not know the segments ignores them.
+// stored is the saved form.
 type stored struct {
 	Curves
 	Began    time.Time       `json:"began,omitzero"` // of the first sample

@@ -23,14 +23,14 @@ func (t *builder) addSoak(e record.Event) {
 	switch {
 	case s.Required == 0: // a drill outside a soak has these entries too
 	case s.Interruption != "":
-		t.addEvent(e, Said, s.PauseReason().String(), "the soak clock stopped")
+		t.addEvent(e, Said, s.PausedBy.String(), "the soak clock stopped")
 		t.soak.paused = true
 	case s.Elapsed >= s.Required:
 		t.addEvent(e, Done, "", "completed a soak of %s", humanize.Span(s.Required))
 	case s.HasLeader && t.soak.required != 0 && s.Required != t.soak.required:
 		t.addEvent(e, Said, "", "the required soak time changed to %s", humanize.Span(s.Required))
 	case s.RestartedBecause != "":
-		t.addEvent(e, Said, s.ResetReason().String(), "the soak was reset")
+		t.addEvent(e, Said, s.ResetBy.String(), "the soak was reset")
 	case s.Elapsed == 0 && !t.soak.started:
 		t.addEvent(e, Said, "", "started a soak of %s", humanize.Span(s.Required))
 		t.soak = soak{started: true}
@@ -47,7 +47,7 @@ func (t *builder) addSoakClock(e record.Event) {
 	wasHeldLong := !t.soak.heldAt.IsZero() && e.Time.Sub(t.soak.heldAt) > briefHold
 	switch {
 	case paused && !t.soak.paused:
-		t.addEvent(e, Said, c.PausedBy.OrRecorded(c.PausedBecause).String(), "the soak clock stopped")
+		t.addEvent(e, Said, c.PausedBy.String(), "the soak clock stopped")
 	case !paused && (t.soak.paused || wasHeldLong):
 		t.addEvent(e, Said, "", "the soak clock resumed")
 	}

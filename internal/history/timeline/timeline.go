@@ -65,12 +65,6 @@ type builder struct {
 func List(events []record.Event) []Event {
 	t := &builder{}
 	for _, e := range events {
-		if e.Body.Retried == nil { // entries from earlier releases lack Retried and Plan
-			e.Body.Retried = &record.Retried{}
-		}
-		if e.Body.Plan == nil {
-			e.Body.Plan = &record.PlanRef{}
-		}
 		t.applyEntry(e)
 		if saved := t.suspended; saved != nil && (e.Kind == record.KindPlanDone || e.Kind == record.KindPlanVoid) {
 			t.plan, t.open, t.running, t.suspended = saved.plan, saved.open, saved.running, nil

@@ -68,7 +68,7 @@ func TestStep_IsOneLineWithDurations(t *testing.T) {
 			[]string{"2  restarted broker 2 in KRaft mode [warning] stopped in 2.1 s, started in 4.9 s | continued with an override of isr-as-before"}},
 		"retry after a failure starts a new line": {[]record.Event{outcome(4, "start-2", false),
 			entryAt(5, record.KindBlocked, record.Body{Blocked: &record.Blocked{Step: "roll-2", What: "start-2: exit 1", Why: "No space left\x1b[2J on device"}}),
-			entryAt(60, record.KindRetried, record.Body{}), intent(60, "start-2")},
+			entryAt(60, record.KindRetried, record.Body{Retried: &record.Retried{}}), intent(60, "start-2")},
 			[]string{"2  could not restart broker 2 [failed] stopped in 2.1 s | No space left [2J on device", "8  retried the step []  |", "9  restart broker 2 [running]  |"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -83,7 +83,8 @@ func TestStep_IsOneLineWithDurations(t *testing.T) {
 // A week-long soak writes hundreds of entries, but only the four transitions are of interest.
 func TestList_ReportsOnlySoakTransitions(t *testing.T) {
 	clock := func(elapsed time.Duration, why string) record.Event {
-		return entryAt(elapsed.Seconds(), record.KindSoakClock, record.Body{SoakClock: &record.SoakClock{Elapsed: elapsed, PausedBecause: why}})
+		c := record.SoakClock{Elapsed: elapsed, PausedBecause: why, PausedBy: gates.Reason{Summary: why}}
+		return entryAt(elapsed.Seconds(), record.KindSoakClock, record.Body{SoakClock: &c})
 	}
 	day := 24 * time.Hour
 	got := renderLines(entryAt(0, record.KindSoak, record.Body{Soak: &record.Soak{Required: day}}), clock(time.Hour, ""), clock(2*time.Hour, ""),

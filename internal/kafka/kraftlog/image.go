@@ -51,7 +51,7 @@ type Image struct {
 	Carried Settings
 	// Scram tells when each credential was last written or deleted.
 	Scram ScramHistory `json:"-"`
-	// Tokens are the delegation tokens by TokenName. It is nil in an image that an earlier release saved.
+	// Tokens are the delegation tokens by TokenName.
 	Tokens map[string]Token
 	// NextProducerID is the first producer ID that no broker has been given.
 	NextProducerID int64

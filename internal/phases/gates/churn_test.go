@@ -159,9 +159,6 @@ func TestCompare_ProducerIDsAndDelegationTokens(t *testing.T) {
 		if (got == "") != (tt.want == "") || !strings.Contains(got, tt.want) {
 			t.Errorf("%s: %q", name, got)
 		}
-		if old := Compare(zk, kraftlog.Image{}, nil, "", Comparison{}).Differences(); len(old) > 0 {
-			t.Errorf("%s, with the image of an earlier release: %v", name, old)
-		}
 	}
 }
 

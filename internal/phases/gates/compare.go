@@ -100,10 +100,8 @@ func Compare(zk facts.ZKTopics, log kraftlog.Image, deleting []string, canary st
 			out.triage(d, parents...)
 		}
 	}
-	if log.Tokens != nil { // an image that an earlier release saved has neither
-		out.compareProducerIDs(zk, log)
-		out.compareTokens(zk, log)
-	}
+	out.compareProducerIDs(zk, log)
+	out.compareTokens(zk, log)
 	return out
 }
 

@@ -123,7 +123,7 @@ type Baseline struct {
 	BrokerControls bool `json:",omitempty"`
 	// DeadChannels are what the batch had logged before Cursors, by broker.
 	DeadChannels map[int32][]string `json:",omitempty"`
-	// InForce is nil where nothing was told, and in steps of earlier releases.
+	// InForce is nil where nothing was told.
 	InForce *EffectiveConfig `json:",omitempty"`
 	// Identity is what each broker of the batch must come back with.
 	Identity map[int32]Identity `json:",omitempty"`
@@ -135,7 +135,7 @@ type Led struct {
 	Partition int32
 	Node      int32
 	Epoch     int32
-	TopicID   string `json:",omitempty"` // empty in steps of earlier releases
+	TopicID   string `json:",omitempty"`
 }
 
 // Step is the open (or next) step as gates see it. NotBefore is the end of its

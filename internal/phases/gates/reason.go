@@ -43,21 +43,6 @@ func (r Reason) String() string {
 	}
 }
 
-// OrRecorded falls back to the text of an older journal entry, which has the form "gate: evidence".
-func (r Reason) OrRecorded(text string) Reason {
-	if r != (Reason{}) {
-		return r
-	}
-	name, evidence, _ := strings.Cut(text, ": ")
-	if _, isGate := find(name); !isGate {
-		return Reason{Summary: text}
-	}
-	if missing, unknown := strings.CutPrefix(evidence, undetermined); unknown {
-		return Reason{Gate: name, Unknown: true, Summary: missing}
-	}
-	return Reason{Gate: name, Summary: cmp.Or(ProfileOf(name).Summary, evidence)}
-}
-
 // Holding returns the gate that best explains why a set does not pass: a failing gate before an unknown one.
 func (j Judgement) Holding(set string) (Judged, bool) {
 	for _, result := range []Result{Fail, Unknown} {

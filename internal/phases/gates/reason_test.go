@@ -7,20 +7,6 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-func TestReason_OfAnOlderJournal(t *testing.T) {
-	for text, want := range map[string]string{
-		"no-unplanned-election: controller 3 is the leader at epoch 6": "The active controller changed unexpectedly: the quorum elected a leader outside a drill",
-		"zookeeper-whole: zk2: timeout; zk3: timeout":                  "A ZooKeeper server is down: zk2: timeout; zk3: timeout",
-		"parity: cannot determine: connection loss":                    "migrator has no current data (connection loss)",
-		"retired-gate: something":                                      "retired-gate: something",
-		"":                                                             "",
-	} {
-		if got := (Reason{}).OrRecorded(text).String(); got != want {
-			t.Errorf("%q\n got %q\nwant %q", text, got, want)
-		}
-	}
-}
-
 func TestVerdict_SummaryLeavesOutInternals(t *testing.T) {
 	l := &look{v: &View{}, todo: advice{"It matters.", "Fix it."}}
 	use(l, "/cluster/id", facts.Unknown[string]("connection loss", "test", time.Now()))

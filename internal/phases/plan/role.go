@@ -19,7 +19,7 @@ const (
 	CleanupRole
 )
 
-// Role follows from the fields that the journal and the digest have stored since the first release.
+// Role follows from the fields that the journal and the digest store.
 func (p Plan) Role() Role {
 	switch {
 	case p.Member != nil || len(p.Restarts) > 0:

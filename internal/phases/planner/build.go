@@ -85,7 +85,7 @@ func (b *Builder) Sealed() (plan.Plan, error) {
 		p.Of = row.Name
 	}
 	p.Restores = b.restores(p)
-	return p.Seal()
+	return p.WithFinalImage().Seal()
 }
 
 type Builder struct {

@@ -211,7 +211,8 @@ func (s *State) approve(a Approved, e Event) {
 	if s.Suspended = nil; a.Plan.Is(plan.NodeRole) {
 		s.suspend(a)
 	}
-	s.Run = &Run{Plan: a.Plan.WithSections(), Approved: e.Time, Actor: e.Actor, Approvers: a.First.Approvers(Approver{e.Actor, e.Body.From, e.Body.Grant}), NotPreferred: a.NotPreferred,
+	s.Run = &Run{Plan: a.Plan, Approved: e.Time, Actor: e.Actor, NotPreferred: a.NotPreferred,
+		Approvers: a.First.Approvers(Approver{e.Actor, e.Body.From, e.Body.Grant}),
 		Rendering: a.Rendering, Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]ActionState{}, Unanswered: map[string]time.Time{}}
 	if s.Suspended != nil && s.Suspended.Run != nil { // its open step needs them after a restart of the service
 		s.Run.Cursors = s.Suspended.Run.Cursors

@@ -99,11 +99,13 @@ func (s *State) effect(step plan.Step, a plan.Action, blob string, at time.Time)
 	case a.Kind == plan.Install && a.Node != nil:
 		s.Nodes.update(*a.Node, func(n *Node) { n.Software, n.Installed = a.Version, true })
 	case a.Kind == plan.Start && a.Node != nil:
-		s.Nodes.update(*a.Node, func(n *Node) { n.Restarted = at })
+		s.Nodes.update(*a.Node, func(n *Node) { n.Restarted, n.Archives = at, nil })
 		delete(s.Down, *a.Node)
 		if step.Kind == plan.Provision {
 			s.Znodes = gates.ZnodeHistory{}
 		}
+	case a.Kind == plan.Archive:
+		s.Nodes.update(*a.Node, func(n *Node) { n.Archives = append(a.Archives(), n.Archives...) })
 	case a.Kind == plan.RevertZnodes:
 		s.Znodes = gates.ZnodeHistory{Released: true}
 	case a.Kind == plan.Stop && a.Node != nil && step.Kind == plan.StopControllers:
@@ -153,7 +155,7 @@ func (s *State) stepDone(d StepDone, e Event) error {
 	}
 	s.Turns = plan.Join(s.Turns, s.Run.Plan.TurnOf(step)) // not at its approval: what a voided plan never did is no part of this migration
 	if step.Kind == plan.Compare {
-		s.Run.Compared, s.Run.StaleQuotas = cmp.Or(d.Compared, new(AnyOffset)), d.StaleQuotas
+		s.Run.Compared, s.Run.StaleQuotas = d.Compared, d.StaleQuotas
 	}
 	if step.Kind == plan.Membership && len(step.Batch) > 0 {
 		s.exclude(step.Batch[0], Removed)

@@ -3,7 +3,7 @@ package record
 import "migrator/internal/phases/gates"
 
 // Ending is the condition that ends a block without `migrator retry`. A block that needs an
-// operator's decision has none, and neither does one that an earlier release wrote.
+// operator's decision has none.
 type Ending string
 
 const (

@@ -1,10 +1,7 @@
 package record
 
 import (
-	"cmp"
-	"encoding/json"
 	"fmt"
-	"strings"
 	"time"
 
 	"migrator/internal/kafka/cluster"
@@ -77,17 +74,6 @@ type Event struct {
 	Actor   string
 	Kind    Kind
 	Body    Body
-}
-
-// WithBody returns the event with its stored body decoded. An entry may have no body.
-func (e Event) WithBody(stored []byte) (Event, error) {
-	if len(stored) == 0 {
-		return e, nil
-	}
-	if err := json.Unmarshal(stored, &e.Body); err != nil {
-		return e, fmt.Errorf("journal entry %d (%s): %w", e.Seq, e.Kind, err)
-	}
-	return e, nil
 }
 
 // Body is the entry's content; beside From exactly the field of its kind is set.
@@ -173,9 +159,8 @@ type Approved struct {
 	// First is the approval before this one, where two are needed.
 	First *Agreement `json:"first,omitempty"`
 	// ForeignOffset: /migration had an offset that this quorum cannot have written.
-	ForeignOffset bool `json:"foreign_offset,omitempty"`
-	// Rendering is zero in the approvals of releases up to 1.1.
-	Rendering Rendering `json:"rendering,omitzero"`
+	ForeignOffset bool      `json:"foreign_offset,omitempty"`
+	Rendering     Rendering `json:"rendering,omitzero"`
 }
 
 // Rendering lets a later release tell a changed migrations.yaml from a change in its own files.
@@ -253,21 +238,8 @@ type Records struct {
 	Lost     uint64 `json:"lost"`
 }
 
-const recordsInWords = "%d acknowledged, %d read back, %d lost"
-
-func (r Records) String() string { return fmt.Sprintf(recordsInWords, r.Acked, r.ReadBack, r.Lost) }
-
-// ReadBack are the records that the action read back; nil where it read none.
-// Journals of earlier releases have them in words only.
-func (o Outcome) ReadBack() *Records {
-	if o.Records != nil || !o.OK {
-		return o.Records
-	}
-	var r Records
-	if n, err := fmt.Sscanf(o.Detail, recordsInWords, &r.Acked, &r.ReadBack, &r.Lost); err != nil || n != 3 {
-		return nil
-	}
-	return &r
+func (r Records) String() string {
+	return fmt.Sprintf("%d acknowledged, %d read back, %d lost", r.Acked, r.ReadBack, r.Lost)
 }
 
 // StepDone ends a step with the verdicts that allowed it.
@@ -300,11 +272,13 @@ type Blocked struct {
 	ToDo string `json:"to_do"`
 	// Gate that blocks; the block ends by itself when it passes again.
 	Gate string `json:"gate,omitempty"`
-	// Headline says it in a dozen words, Why gives the cause. Entries of earlier releases have neither.
+	// Headline says it in a dozen words, Why gives the cause.
 	Headline string `json:"headline,omitempty"`
 	Why      string `json:"why,omitempty"`
 	// Action is ToDo without its explanation, if that is part of Why.
 	Action string `json:"action,omitempty"`
+	// TimedOut is set if the step waited in vain, and none of its actions failed.
+	TimedOut bool `json:"timed_out,omitempty"`
 	// Awaited is the gate that the step timed out on.
 	Awaited gates.Reason `json:"awaited,omitzero"`
 	// Exited are the start actions whose processes exited.
@@ -312,14 +286,6 @@ type Blocked struct {
 	// Restored are the nodes whose restoration has caused the block.
 	Restored []int32 `json:"restored,omitempty"`
 	Ends     Ending  `json:"ends,omitempty"`
-}
-
-// TimeoutPrefix begins the What of a step that timed out. Older journals have no other sign of it.
-const TimeoutPrefix = "no progress for "
-
-// TimedOut says that the step waited in vain, and that none of its actions failed.
-func (b Blocked) TimedOut() bool {
-	return b.Awaited.Gate != "" || strings.HasPrefix(b.What, TimeoutPrefix)
 }
 
 // Retried goes on at the first action not done.
@@ -377,14 +343,6 @@ type Soak struct {
 	PausedBy gates.Reason `json:"paused_by,omitzero"`
 	// Elections are the newest ones that no drill caused.
 	Elections []time.Time `json:"elections,omitempty"`
-}
-
-// ResetReason is why the soak was last reset.
-func (s Soak) ResetReason() gates.Reason { return s.ResetBy.OrRecorded(s.RestartedBecause) }
-
-// PauseReason is why the clock is paused.
-func (s Soak) PauseReason() gates.Reason {
-	return s.PausedBy.OrRecorded(cmp.Or(s.Interruption, s.PausedBecause))
 }
 
 // SoakClock is what changes of a Soak while nothing happens. It is small: hundreds

@@ -28,6 +28,9 @@ type Node struct {
 	Software  string
 	Installed bool
 
+	// Archives are where reverts have moved a controller's log directories since its last start, newest first.
+	Archives []string
+
 	Restarted time.Time // by migrator
 	// Unverified is the identity of a broker whose restart has not passed its gates.
 	Unverified gates.Identity

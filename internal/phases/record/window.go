@@ -21,7 +21,7 @@ type Window struct {
 }
 
 // begin opens the window when the last controller has stopped. There is none if
-// a broker holds /controller; such plans of earlier releases have no step follow.
+// a broker holds /controller, or if the plan has no step follow to end it.
 func (s *State) begin(step plan.Step, at time.Time) {
 	follows := slices.ContainsFunc(s.Run.Plan.Steps, func(st plan.Step) bool { return st.Kind == plan.Follow })
 	left := slices.ContainsFunc(step.Batch, func(id int32) bool { return !s.Down[id] })

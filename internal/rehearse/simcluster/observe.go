@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"migrator/internal/base/sleep"
@@ -217,9 +216,7 @@ func (l *Life) RestoreLogs(cursors map[int32]string) error {
 			continue
 		}
 		var files [1]noderead.FileCursor
-		if offset, err := strconv.ParseInt(text, 10, 64); err == nil { // as in the journals of earlier releases' simulators
-			files[0].Cursor.Offset = offset
-		} else if err := json.Unmarshal([]byte(text), &files); err != nil {
+		if err := json.Unmarshal([]byte(text), &files); err != nil {
 			return fmt.Errorf("log cursor of node %d: %w", id, err)
 		}
 		l.marks[id] = int(files[0].Cursor.Offset)

@@ -11,6 +11,7 @@ import (
 
 	"migrator/internal/base/lists"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/datadir/schema"
 	"migrator/internal/engine/execute"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -82,11 +83,11 @@ type told struct {
 func (s *story) hear(entries []journal.Entry) error {
 	for _, e := range entries[min(s.read, len(entries)):] {
 		s.read++
-		var b record.Body
-		if err := json.Unmarshal(e.Body, &b); err != nil {
-			return fmt.Errorf("journal entry %d: %w", e.Seq, err)
+		event, err := schema.Decode(e)
+		if err != nil {
+			return err
 		}
-		switch record.Kind(e.Kind) {
+		switch b := event.Body; event.Kind {
 		case record.KindApproved:
 			if s.suspended = nil; b.Approved.Plan.Is(plan.NodeRole) {
 				s.suspended = new(s.approved)

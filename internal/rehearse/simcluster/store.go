@@ -51,7 +51,8 @@ func (s *Store) Append(kind, actor string, attempt int, body any, accept func(jo
 	if s.full {
 		return journal.Entry{}, errors.New("no space left on device")
 	}
-	e := journal.Entry{V: 1, Seq: uint64(len(s.entries) + 1), Time: time.Now(), Attempt: attempt, Kind: kind, Actor: actor, Body: raw}
+	e := journal.Entry{V: 1, Format: journal.Format, Seq: uint64(len(s.entries) + 1), Time: time.Now(),
+		Attempt: attempt, Kind: kind, Actor: actor, Body: raw}
 	if err := accept(e); err != nil {
 		return journal.Entry{}, fmt.Errorf("%w: %w", journal.ErrRejected, err)
 	}

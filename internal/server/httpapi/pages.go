@@ -11,9 +11,9 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/datadir/schema"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
-	"migrator/internal/history/evidence"
 	"migrator/internal/history/timeline"
 	"migrator/internal/kafka/cluster"
 	"migrator/web"
@@ -182,7 +182,7 @@ func (s *Server) loadTimeline(name string) ([]timeline.Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	events, err := evidence.Events(entries)
+	events, err := schema.Events(entries)
 	return timeline.List(events), err
 }
 

@@ -247,7 +247,7 @@ func TestStateFile_LoadsTheEarlierFormat(t *testing.T) {
 	tl.now = noon.Add(time.Minute)
 	tl.play(changed(with(), blockedAt(noon)), time.Hour)
 	tl.want(hook)
-	tl.want(team)
+	tl.want(team, "1m0s stopped A headline.") // the file does not say which addresses it has reached
 	tl.want(pagerDuty, "1m0s stopped A headline.")
 }
 

@@ -31,7 +31,9 @@ func withOfferedPlan(plan string) func(*status.Status) {
 
 func withSoakReset(reason string, elapsed time.Duration) func(*status.Status) {
 	return func(s *status.Status) {
-		s.Soak = &status.Soak{RequiredSeconds: (72 * time.Hour).Seconds(), ElapsedSeconds: elapsed.Seconds(), RestartedBecause: &reason, ResetBy: gates.Reason{}.OrRecorded(reason)}
+		gate, _, _ := strings.Cut(reason, ": ")
+		s.Soak = &status.Soak{RequiredSeconds: (72 * time.Hour).Seconds(), ElapsedSeconds: elapsed.Seconds(), RestartedBecause: &reason,
+			ResetBy: gates.Reason{Gate: gate, Summary: reason}}
 	}
 }
 

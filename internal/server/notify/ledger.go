@@ -147,8 +147,7 @@ func (l *ledger) due(r config.Receiver, now time.Time) []delivery {
 			continue
 		}
 		for _, to := range recipients(r) {
-			// Earlier releases stored the name of a mail receiver for all of its addresses.
-			notified := slices.Contains(e.Told, to) || slices.Contains(e.Told, r.Name)
+			notified := slices.Contains(e.Told, to)
 			if d.resolve && l.observed && slices.Contains(e.Open, to) || !d.resolve && !notified && l.ready(e, r, now) {
 				d.to = append(d.to, to)
 			}

@@ -8,9 +8,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"migrator/internal/datadir/schema"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
-	"migrator/internal/history/evidence"
 	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/simcluster"
 )
@@ -83,7 +83,7 @@ func TestDataDirectoryOfDee25b82_KeepsItsRepairsAndIncidents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	events, err := evidence.Events(entries)
+	events, err := schema.Events(entries)
 	if err != nil {
 		t.Fatal(err)
 	}

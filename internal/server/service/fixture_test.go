@@ -15,9 +15,9 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/datadir/mirror"
+	"migrator/internal/datadir/schema"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
-	"migrator/internal/history/evidence"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
@@ -220,7 +220,7 @@ func TestDataDirectoryOf4da5cd6d_KeepsItsIncidents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	events, err := evidence.Events(entries)
+	events, err := schema.Events(entries)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,7 +22,7 @@ func openStep(t *testing.T, c *lockClient, stopped bool) {
 	}
 	step := plan.Step{ID: "roll", Kind: plan.Roll, Batch: []int32{2}, Actions: []plan.Action{{ID: "stop-2", Kind: plan.Stop, Node: new(int32(2))}}}
 	add(record.KindBound, record.Body{Bound: &record.Bound{ClusterID: "id"}})
-	add(record.KindApproved, record.Body{Approved: &record.Approved{Plan: plan.Plan{Steps: []plan.Step{step}}}})
+	add(record.KindApproved, record.Body{Approved: &record.Approved{Plan: plan.Plan{Steps: []plan.Step{step}}.WithSections()}})
 	add(record.KindOpened, record.Body{Opened: &record.Opened{Step: step.ID}})
 	if stopped {
 		add(record.KindIntent, record.Body{Intent: &record.Intent{Step: step.ID, Action: "stop-2"}})

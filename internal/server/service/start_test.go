@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -26,6 +28,7 @@ import (
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/remote/noderead"
 )
 
 var noon = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
@@ -41,13 +44,29 @@ func openOn(t testing.TB, sim *simcluster.Cluster, dir string) *Service {
 	o := Options{File: config.File{Migrations: []config.Migration{sim.Migration()}}, DataDir: dir, Log: slog.New(slog.DiscardHandler)}
 	s, err := OpenWith(o, func(_ config.Migration, record func() ([]journal.Entry, error), blobs execute.Blobs) orchestrate.Deps {
 		process := sim.Live(simcluster.RecordFunc(record), blobs)
-		return orchestrate.Deps{Observer: process, Executor: process, Canary: process}
+		return orchestrate.Deps{Observer: fixtureObserver{process}, Executor: process, Canary: process}
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = s.Close() }) // a second close does nothing
 	return s
+}
+
+// fixtureObserver also accepts the log positions of older fixtures, whose simulator stored a line number.
+type fixtureObserver struct{ *simcluster.Life }
+
+func (o fixtureObserver) RestoreLogs(cursors map[int32]string) error {
+	cursors = maps.Clone(cursors)
+	for id, text := range cursors {
+		if line, err := strconv.ParseInt(text, 10, 64); err == nil {
+			var files [1]noderead.FileCursor
+			files[0].Cursor.Offset = line
+			encoded, _ := json.Marshal(files) // numbers and strings always marshal
+			cursors[id] = string(encoded)
+		}
+	}
+	return o.Life.RestoreLogs(cursors)
 }
 
 // unpackFirstRelease extracts a journal written by the first release (commit 2b999bd). It contains
