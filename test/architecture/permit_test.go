@@ -41,7 +41,7 @@ func mention(n ast.Node) string {
 // Each link from the decision to the stop command is in the listed functions, and in no other.
 func TestPermit_HasOnePathFromTheDecisionToTheEffect(t *testing.T) {
 	checkUses(t, []useRule{
-		{"Permit:", "internal/", []string{"internal/phases/decide.go proceed", "internal/phases/dropped.go drops"}},
+		{"Permit:", "internal/", []string{"internal/phases/dropped.go drops", "internal/phases/step.go proceed"}},
 		{"permit.Grant", "", []string{orchestratePackage + "permit.go grant", stepsPackage + "permit.go grant"}},
 		{"x.grant", orchestratePackage, []string{orchestratePackage + "act.go act"}},
 		{"x.act", orchestratePackage, []string{orchestratePackage + "perform.go perform"}},
