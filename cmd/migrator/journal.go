@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
@@ -86,13 +85,10 @@ func eventText(e timeline.Event) string {
 func printJournal(w io.Writer, entries []journal.Entry) error {
 	var b strings.Builder
 	for _, e := range entries {
-		var body record.Body
-		text := ""
-		if err := json.Unmarshal(e.Body, &body); err == nil {
-			text = entryText(body)
-		}
-		if body.From != "" {
-			text = strings.TrimSpace(text + " (from " + body.From + ")")
+		event, _ := schema.Decode(e) // the row of an unreadable entry has no text
+		text := entryText(event.Body)
+		if from := event.Body.From; from != "" {
+			text = strings.TrimSpace(text + " (from " + from + ")")
 		}
 		fmt.Fprintf(&b, "%6d  %s  %-10s %-12s %s\n", e.Seq, utc(e.Time), e.Kind, e.Actor, text)
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"strings"
 
 	"migrator/internal/base/humanize"
@@ -70,7 +71,7 @@ func (pp planPrinter) printStep(number int, s status.StepView) {
 }
 
 func (pp planPrinter) printDiff(d plan.Diff, g *diffgroup.Group) {
-	pp.printf("\n   node %d on %s\n", d.Node, d.Host)
+	pp.printf("\n   %s\n", strings.TrimSuffix(fmt.Sprintf("node %d on %s", d.Node, d.Host), " on ")) // the host is optional
 	if g.Outlier() {
 		pp.styled(notice, "   OUTLIER: %d other nodes get the same change as node %d, but this node differs\n", len(g.Majority.Nodes), g.Majority.First.Node)
 		for _, line := range g.Differences() {

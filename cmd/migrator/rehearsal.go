@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/datadir/schema"
 	"migrator/internal/history/evidence"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
@@ -138,8 +138,9 @@ func listRehearsals(ctx context.Context, c *client.Client, names []string) ([]re
 			if e.Kind != string(record.KindRehearsed) {
 				continue
 			}
-			var body record.Body
-			if err := json.Unmarshal(e.Body, &body); err != nil || body.Rehearsed == nil {
+			event, err := schema.Decode(e)
+			body := event.Body
+			if err != nil || body.Rehearsed == nil {
 				return nil, fmt.Errorf("journal entry %d (%s) cannot be read: %v", e.Seq, e.Kind, err)
 			}
 			list = append(list, rehearsedFor{name, evidence.Rehearsed{At: e.Time, By: e.Actor, Rehearsal: *body.Rehearsed}})

@@ -3,7 +3,7 @@ package configgen
 import "slices"
 
 // zooKeeperClientKeys are Kafka's own settings of its ZooKeeper client apart
-// from zookeeper.connect (ZkConfigs of 3.9), and one that earlier releases had.
+// from zookeeper.connect (ZkConfigs of 3.9), and one that earlier Kafka releases had.
 // A key of somebody else may begin with the same letters: it is none of these.
 func zooKeeperClientKeys() []string {
 	return []string{

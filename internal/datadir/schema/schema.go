@@ -1,4 +1,4 @@
-// Package schema decodes stored data into today's types. It is the only package that knows what
+// Package schema decodes stored data into today's types. No other package of the engine knows what
 // earlier releases wrote. Nothing is rewritten, because a mirror is compared byte for byte.
 package schema
 

@@ -126,7 +126,7 @@ func (j *Journal) runAfter(e journal.Entry) (Run, error) {
 	if e.Kind == entryApproved {
 		run := Run{By: e.Actor, At: e.Time}
 		err := e.Decode(&run.Plan)
-		upgradePlan(&run.Plan)
+		upgradePlan(e.Format, &run.Plan)
 		if run.Plan.Emergency {
 			run.Emergency = &Override{By: e.Actor, At: e.Time}
 		}

@@ -18,9 +18,10 @@ var (
 	}
 )
 
-// upgradePlan fills in what a decoded plan of an earlier release lacks. The entry is not rewritten.
-func upgradePlan(p *recovery.Plan) {
-	if p.Losses != nil {
+// upgradePlan fills in what a decoded plan of an earlier release lacks. It is not part of
+// datadir/schema, because the engine must not depend on recovery.
+func upgradePlan(format int, p *recovery.Plan) {
+	if format >= 3 {
 		return
 	}
 	for _, sentence := range p.Sentences {
