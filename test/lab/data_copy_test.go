@@ -35,11 +35,12 @@ func TestDataDirectoryCopy_NeverDrivesBesideOrAfterTheOriginal(t *testing.T) {
 	live.keepsLockBeside(live.copy(""), 40)
 
 	t.Log("the holder is upgraded, and a copy runs the earlier release")
+	earlier := live.copy(release) // which refuses the journal after the upgrade
 	live.kill()
 	live.release = ""
 	live.start()
 	live.showsGate("one-driver", "pass", "")
-	live.keepsLockBeside(live.copy(release), 20)
+	live.keepsLockBeside(earlier, 20)
 
 	t.Log("a copy is taken in the middle of a roll, and the holder continues")
 	beforeRoll := live.starts(c.BrokerIDs())

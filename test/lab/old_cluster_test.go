@@ -171,29 +171,28 @@ func TestOldCluster_28KeepsItsAddressesAndTopicIDs(t *testing.T) {
 // releaseWithoutTranslation kept the configs that Kafka 3.0 removed, and recorded no broker's endpoints.
 const releaseWithoutTranslation = "06859616"
 
-func TestOldCluster_APlanOfAnEarlierReleaseContinues(t *testing.T) {
+func TestOldCluster_APlanOfAnEarlierReleaseIsOfferedAgain(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	earlier := buildRelease(t, releaseWithoutTranslation)
 	y := withKafka4Upgrade(t, quick(), config.Documented)
 	y.Software = y.Software[:1]
-	// listeners takes precedence over port, so the approved files are still right.
+	// The approved files keep port, which today's plan removes.
 	c := startCluster(t, lab.Options{Version: "2.8.2", ExtraBroker: []string{"port={port}"}})
 	tr := upgrader{writer: startWriter(t, c), operator: servedBy(t, earlier, c, y.Name, c.MigrationsYAML(y))}
-	starts := tr.starts(c.BrokerIDs())
-	digest := tr.drive(5*time.Minute, func(s status.Status) bool {
+	tr.drive(5*time.Minute, func(s status.Status) bool {
 		return s.Step != nil && s.Plan.Name == catalog.Software && s.Step.Kind == plan.Roll && s.Step.StoppedNode()
-	}).Plan.Digest
+	})
 
 	tr.kill()
 	tr.release = ""
 	tr.start()
-	tr.drive(5*time.Minute, func(s status.Status) bool {
-		if s.Plan != nil && s.Plan.Name == catalog.Software && s.Plan.Digest != digest {
-			t.Fatalf("the approved plan was replaced: %s", s.Headline)
-		}
-		return s.RunStatus == status.NeedsApproval && s.Plan.Name != catalog.Software
-	})
-	tr.startedSince(starts, 1)
+	tr.drive(5*time.Minute, func(s status.Status) bool { return s.Blocked != nil && (s.Plan == nil || !s.Plan.Running) })
+	tr.must("retry", tr.name)
+	offered := tr.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval })
+	if offered.Plan.Name != catalog.Software {
+		t.Fatalf("the remaining steps are not offered: %s", offered.Headline)
+	}
+	tr.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval && s.Plan.Name != catalog.Software })
 	tr.lostNoRecord()
 }

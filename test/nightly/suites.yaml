@@ -270,7 +270,7 @@ suites:
       - TestOldCluster_TheTableOfChangesMatchesTheJARs
       - TestOldCluster_28KeepsItsAddressesAndTopicIDs
       - TestCanary_WritesWhereTheDefaultFormatRejectsIdempotence
-      - TestOldCluster_APlanOfAnEarlierReleaseContinues
+      - TestOldCluster_APlanOfAnEarlierReleaseIsOfferedAgain
       - TestRestart_ANewAddressHoldsTheRollAfterOneBroker
       - TestZooKeeperUpgrade_From34AsTheManualDescribes
 
