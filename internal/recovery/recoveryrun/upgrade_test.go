@@ -30,7 +30,7 @@ func TestUpgradePlan_KnowsEveryOldSentence(t *testing.T) {
 		"lose the 40 metadata records since the wipe":                {{Kind: recovery.LossSinceWipe, Records: 40}},
 	} {
 		p := recovery.Plan{Sentences: []string{sentence}}
-		if upgradePlan(&p); !slices.Equal(p.Losses, want) {
+		if upgradePlan(0, &p); !slices.Equal(p.Losses, want) {
 			t.Errorf("%q: got %v, want %v", sentence, p.Losses, want)
 		}
 	}
