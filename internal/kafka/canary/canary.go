@@ -7,6 +7,7 @@
 package canary
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -34,33 +35,24 @@ type Options struct {
 	Topics           []string      // further topics of ours to produce to and consume, such as a rehearsal's workload
 	Interval         time.Duration // between two records of one topic; default 100 ms
 	MetadataInterval time.Duration // between the begins of two metadata writes; default 1 s
-	MetadataDeadline time.Duration // of each metadata write; default 10 s
 	Probing          Probing       // of transactions and a consumer group, both named as Topic
 	Steady           bool          // Interval holds at rest too, see Pace
 	DeliveryTimeout  time.Duration // after which a record counts as failed; default 2 min, as clients have it
 }
 
 func (o Options) withDefaults() (Options, error) {
-	o.Interval = orDefault(o.Interval, 100*time.Millisecond)
-	o.MetadataInterval = orDefault(o.MetadataInterval, time.Second)
-	o.MetadataDeadline = orDefault(o.MetadataDeadline, 10*time.Second)
-	o.DeliveryTimeout = orDefault(o.DeliveryTimeout, 2*time.Minute)
+	o.Interval = cmp.Or(o.Interval, 100*time.Millisecond)
+	o.MetadataInterval = cmp.Or(o.MetadataInterval, time.Second)
+	o.DeliveryTimeout = cmp.Or(o.DeliveryTimeout, 2*time.Minute)
 	switch {
 	case len(o.Cluster.Bootstrap) == 0:
 		return o, errors.New("canary: no bootstrap address")
 	case o.Topic == "":
 		return o, errors.New("canary: no topic")
-	case o.Interval < 0 || o.MetadataInterval < 0 || o.MetadataDeadline < 0 || o.DeliveryTimeout < 0:
+	case o.Interval < 0 || o.MetadataInterval < 0 || o.DeliveryTimeout < 0:
 		return o, errors.New("canary: a negative duration")
 	}
 	return o, nil
-}
-
-func orDefault(d, fallback time.Duration) time.Duration {
-	if d == 0 {
-		return fallback
-	}
-	return d
 }
 
 // Canary is a running client. Make it with Start and end it with Stop.

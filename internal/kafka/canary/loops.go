@@ -151,7 +151,8 @@ func (c *Canary) writeMetadata(ctx context.Context) {
 }
 
 func (c *Canary) attempt(ctx context.Context) {
-	limited, cancel := context.WithTimeout(ctx, c.opts.MetadataDeadline)
+	const metadataWriteTimeout = 10 * time.Second
+	limited, cancel := context.WithTimeout(ctx, metadataWriteTimeout)
 	defer cancel()
 	if err := c.WriteMetadata(limited); err != nil && ctx.Err() == nil {
 		now := time.Now()

@@ -1,10 +1,10 @@
 package canary
 
 import (
+	"bytes"
 	"fmt"
 	"hash/crc32"
 	"strconv"
-	"strings"
 	"time"
 )
 
@@ -37,18 +37,13 @@ func decodeRecord(topic string, partition int32, value []byte) (record, bool) {
 	if len(value) > maxRecord {
 		return record{}, false
 	}
-	fields := strings.Split(string(value), " ")
-	if len(fields) != 5 || fields[0] != recordPrefix {
+	var r record
+	var nanos int64
+	_, err := fmt.Sscanf(string(value), recordPrefix+" %s %d %d", &r.run, &r.seq, &nanos)
+	r.sent = time.Unix(0, nanos)
+	// Encoding the record again verifies its checksum.
+	if err != nil || !bytes.Equal(value, r.encode(topic, partition)) {
 		return record{}, false
 	}
-	seq, errSeq := strconv.ParseInt(fields[2], 10, 64)
-	nanos, errTime := strconv.ParseInt(fields[3], 10, 64)
-	sum, errSum := strconv.ParseUint(fields[4], 16, 32)
-	if errSeq != nil || errTime != nil || errSum != nil {
-		return record{}, false
-	}
-	if uint32(sum) != checksum(topic, partition, strings.Join(fields[:4], " ")) {
-		return record{}, false
-	}
-	return record{run: fields[1], seq: seq, sent: time.Unix(0, nanos)}, true
+	return r, true
 }

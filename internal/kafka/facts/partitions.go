@@ -22,10 +22,7 @@ func (s *Snapshot) Partitions() Fact[[]Partition] {
 	if l, ok := s.Log.Get(); ok && l.Rules() {
 		return Known(l.Partitions(), s.Log.Source(), s.Log.Begun())
 	}
-	if md, ok := s.Metadata.Get(); ok {
-		return Known(md.Partitions, s.Metadata.Source(), s.Metadata.Begun())
-	}
-	return Unknown[[]Partition](s.Metadata.Cause(), s.Metadata.Source(), s.Metadata.Begun())
+	return mapFact(s.Metadata, func(md Metadata) []Partition { return md.Partitions })
 }
 
 // KeepPartitions caches the result of Partitions for all readers of this snapshot.

@@ -11,10 +11,7 @@ import (
 
 // ACLsAt returns the ACLs that one broker enforces. Kafka's own authorizers answer from memory.
 func (b *Brokers) ACLsAt(ctx context.Context, address string) (map[string]bool, error) {
-	n, err := b.node(address)
-	if err != nil {
-		return nil, err
-	}
+	n := b.node(address)
 	req := kmsg.NewPtrDescribeACLsRequest()
 	req.ResourceType, req.ResourcePatternType = kmsg.ACLResourceTypeAny, kmsg.ACLResourcePatternTypeAny
 	req.Operation, req.PermissionType = kmsg.ACLOperationAny, kmsg.ACLPermissionTypeAny

@@ -49,28 +49,29 @@ func (b *Brokers) Close() {
 
 // API asks the one broker at host and port what it is.
 func (b *Brokers) API(ctx context.Context, host string, port int) (API, error) {
-	n, err := b.node(net.JoinHostPort(host, strconv.Itoa(port)))
-	if err != nil {
-		return API{}, err
-	}
-	return n.api(ctx)
+	return b.nodeAt(host, port).api(ctx)
 }
 
-func (b *Brokers) node(addr string) (*node, error) {
+func (b *Brokers) nodeAt(host string, port int) *node {
+	return b.node(net.JoinHostPort(host, strconv.Itoa(port)))
+}
+
+// node returns the node at addr. If it cannot have a client, its requests fail with the cause.
+func (b *Brokers) node(addr string) *node {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.closed {
-		return nil, fmt.Errorf("request to %s: the client is closed", addr)
+		return &node{addr: addr, err: fmt.Errorf("request to %s: the client is closed", addr)}
 	}
 	if n, ok := b.nodes[addr]; ok {
-		return n, nil
+		return n
 	}
 	n, err := dial(addr, b.settings, false)
 	if err != nil {
-		return nil, err
+		return &node{addr: addr, err: err}
 	}
 	b.nodes[addr] = n
-	return n, nil
+	return n
 }
 
 // learn notes the addresses that Metadata named. Clients stay open for those

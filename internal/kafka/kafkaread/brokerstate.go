@@ -3,7 +3,6 @@ package kafkaread
 import (
 	"context"
 	"fmt"
-	"net"
 	"strconv"
 	"strings"
 
@@ -16,11 +15,7 @@ import (
 // Settings asks one broker for everything it runs with, and leaves out what it
 // says of secrets, were it to say anything.
 func (b *Brokers) Settings(ctx context.Context, host string, port int, id int32) ([]facts.Setting, error) {
-	n, err := b.node(net.JoinHostPort(host, strconv.Itoa(port)))
-	if err != nil {
-		return nil, err
-	}
-	return n.settings(ctx, id)
+	return b.nodeAt(host, port).settings(ctx, id)
 }
 
 // Settings asks a controller for its effective configs (KIP-919).
@@ -81,18 +76,10 @@ type LogDir struct {
 
 // LogDirs asks one broker for its log directories, without their contents.
 func (b *Brokers) LogDirs(ctx context.Context, host string, port int) ([]LogDir, error) {
-	n, err := b.node(net.JoinHostPort(host, strconv.Itoa(port)))
+	n := b.nodeAt(host, port)
+	resp, err := n.describeLogDirs(ctx, []kmsg.DescribeLogDirsRequestTopic{}) // null would list every partition
 	if err != nil {
 		return nil, err
-	}
-	req := kmsg.NewPtrDescribeLogDirsRequest()
-	req.Topics = []kmsg.DescribeLogDirsRequestTopic{} // null would list every partition
-	resp, err := ask[*kmsg.DescribeLogDirsResponse](ctx, n, req)
-	if err != nil {
-		return nil, err
-	}
-	if err := codeErr(resp.ErrorCode); err != nil {
-		return nil, fmt.Errorf("DescribeLogDirs at %s: %w", n.addr, err)
 	}
 	if len(resp.Dirs) == 0 {
 		// Before version 3 a refusal is an empty answer.

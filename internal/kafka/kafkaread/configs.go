@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -34,9 +35,7 @@ func (b *Brokers) MinISR(ctx context.Context, topics []string) (map[string]Topic
 		if err != nil {
 			return nil, err
 		}
-		for topic, value := range found {
-			out[topic] = value
-		}
+		maps.Copy(out, found)
 	}
 	return out, nil
 }

@@ -3,8 +3,6 @@ package kafkaread
 import (
 	"context"
 	"fmt"
-	"net"
-	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -13,10 +11,7 @@ import (
 
 // MetadataAt is Metadata as one particular broker serves it.
 func (b *Brokers) MetadataAt(ctx context.Context, host string, port int) (facts.Metadata, error) {
-	n, err := b.node(net.JoinHostPort(host, strconv.Itoa(port)))
-	if err != nil {
-		return facts.Metadata{}, err
-	}
+	n := b.nodeAt(host, port)
 	resp, err := ask[*kmsg.MetadataResponse](ctx, n, kmsg.NewPtrMetadataRequest())
 	if err != nil {
 		return facts.Metadata{}, err
@@ -27,10 +22,7 @@ func (b *Brokers) MetadataAt(ctx context.Context, host string, port int) (facts.
 // EpochEnd asks a partition's leader for the newest leader epoch up to the given one,
 // and for the offset at which that epoch ends. A follower truncates by the same answer.
 func (b *Brokers) EpochEnd(ctx context.Context, host string, port int, topic string, partition, epoch int32) (found int32, end int64, err error) {
-	n, err := b.node(net.JoinHostPort(host, strconv.Itoa(port)))
-	if err != nil {
-		return 0, 0, err
-	}
+	n := b.nodeAt(host, port)
 	asked := kmsg.NewOffsetForLeaderEpochRequestTopicPartition()
 	asked.Partition, asked.LeaderEpoch = partition, epoch
 	req := kmsg.NewPtrOffsetForLeaderEpochRequest()

@@ -53,7 +53,7 @@ func first[T any](ctx context.Context, b *Brokers, request func(context.Context,
 		go func() {
 			defer panics.Contain(ctx)
 			defer cancel()
-			answer, err := requestFrom(ctx, b, addr, request)
+			answer, err := request(ctx, b.node(addr))
 			replies <- reply[T]{addr, answer, err}
 		}()
 	}
@@ -82,15 +82,6 @@ func first[T any](ctx context.Context, b *Brokers, request func(context.Context,
 		}
 	}
 	return zero, errors.Join(errs...)
-}
-
-func requestFrom[T any](ctx context.Context, b *Brokers, addr string, request func(context.Context, *node) (T, error)) (T, error) {
-	n, err := b.node(addr)
-	if err != nil {
-		var zero T
-		return zero, err
-	}
-	return request(ctx, n)
 }
 
 // candidates lists the addresses to try: the last one that responded, the seeds, then all other

@@ -60,10 +60,7 @@ func (b *Brokers) Hidden(ctx context.Context, topics []string) (hidden, absent [
 
 // AbsentAt returns those of the topics that one broker does not know.
 func (b *Brokers) AbsentAt(ctx context.Context, host string, port int, topics []string) ([]string, error) {
-	n, err := b.node(net.JoinHostPort(host, strconv.Itoa(port)))
-	if err != nil {
-		return nil, err
-	}
+	n := b.nodeAt(host, port)
 	resp, err := ask[*kmsg.MetadataResponse](ctx, n, metadataByName(topics))
 	if err != nil || len(resp.Brokers) == 0 { // a broker that has just started knows no topic
 		return nil, err

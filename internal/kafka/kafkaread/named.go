@@ -3,8 +3,6 @@ package kafkaread
 import (
 	"context"
 	"fmt"
-	"net"
-	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
@@ -34,10 +32,7 @@ func answersNeeded(brokers int) int {
 // broker led by KRaft answers with a random live broker each time (3.4 to 3.9),
 // so only equal answers mean anything. An answer that names nobody is an error.
 func (b *Brokers) Named(ctx context.Context, host string, port int) ([]int32, error) {
-	n, err := b.node(net.JoinHostPort(host, strconv.Itoa(port)))
-	if err != nil {
-		return nil, err
-	}
+	n := b.nodeAt(host, port)
 	first, brokers, err := n.named(ctx)
 	if err != nil {
 		return nil, err
@@ -85,7 +80,7 @@ func (b *Brokers) controllerOf(ctx context.Context, n *node) (*node, error) {
 	}
 	for _, broker := range resp.Brokers {
 		if broker.NodeID == resp.ControllerID {
-			return b.node(net.JoinHostPort(broker.Host, strconv.Itoa(int(broker.Port))))
+			return b.nodeAt(broker.Host, int(broker.Port)), nil
 		}
 	}
 	return nil, fmt.Errorf("Metadata at %s names no controller", n.addr)

@@ -59,6 +59,7 @@ const (
 type node struct {
 	addr   string
 	client *kgo.Client
+	err    error // why client is nil
 }
 
 // dial makes the client; it opens no connection yet.
@@ -94,6 +95,9 @@ func (n *node) close() { n.client.Close() }
 // could not be reached at all.
 func ask[R kmsg.Response](ctx context.Context, n *node, req kmsg.Request) (R, error) {
 	var zero R
+	if n.err != nil {
+		return zero, n.err
+	}
 	resp, err := n.client.SeedBrokers()[0].Request(ctx, req)
 	if err != nil && ctx.Err() == nil && !isDial(err) {
 		resp, err = n.client.SeedBrokers()[0].Request(ctx, req)

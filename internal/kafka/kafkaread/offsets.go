@@ -32,10 +32,7 @@ type PartitionOffset struct {
 // EndOffsets asks a leader for the last stable offsets. It omits the partitions that the broker
 // does not lead in the given epoch.
 func (b *Brokers) EndOffsets(ctx context.Context, address string, partitions []*facts.Partition) (out []PartitionOffset, err error) {
-	n, err := b.node(address)
-	if err != nil {
-		return nil, err
-	}
+	n := b.node(address)
 	for chunk := range slices.Chunk(partitions, partitionsPerRequest) {
 		req := kmsg.NewPtrListOffsetsRequest()
 		req.IsolationLevel = 1 // read_committed
@@ -72,10 +69,7 @@ type Group struct {
 // are wanted. With an error, the result is incomplete. The critical groups are therefore read
 // first, and the groups without members last.
 func (b *Brokers) Groups(ctx context.Context, address string, wanted, critical func(group string) bool) (map[string]*Group, error) {
-	n, err := b.node(address)
-	if err != nil {
-		return nil, err
-	}
+	n := b.node(address)
 	list, err := ask[*kmsg.ListGroupsResponse](ctx, n, kmsg.NewPtrListGroupsRequest())
 	if err != nil {
 		return nil, err

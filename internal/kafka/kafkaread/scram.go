@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
-	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -15,10 +13,7 @@ import (
 // ScramMechanisms asks one broker for the mechanisms of these users' credentials.
 // A KRaft-mode broker answers from its own metadata image. An unknown user has an empty list.
 func (b *Brokers) ScramMechanisms(ctx context.Context, host string, port int, users []string) (map[string][]string, error) {
-	n, err := b.node(net.JoinHostPort(host, strconv.Itoa(port)))
-	if err != nil {
-		return nil, err
-	}
+	n := b.nodeAt(host, port)
 	req := kmsg.NewPtrDescribeUserSCRAMCredentialsRequest()
 	for _, name := range users {
 		req.Users = append(req.Users, kmsg.DescribeUserSCRAMCredentialsRequestUser{Name: name})

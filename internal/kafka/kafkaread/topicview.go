@@ -22,10 +22,7 @@ type TopicVersion struct {
 
 // TopicsAt reads one broker's metadata cache, which causes no request to ZooKeeper or a controller.
 func (b *Brokers) TopicsAt(ctx context.Context, address string, topics []string) (TopicView, error) {
-	n, err := b.node(address)
-	if err != nil {
-		return TopicView{}, err
-	}
+	n := b.node(address)
 	resp, err := ask[*kmsg.MetadataResponse](ctx, n, metadataByName(topics))
 	if err != nil {
 		return TopicView{}, err
