@@ -127,15 +127,7 @@ func (r *Reader) unreachable(path string, cause error) error {
 	return err
 }
 
-func (r *Reader) full(path string) string {
-	switch {
-	case r.addr.Chroot == "":
-		return path
-	case path == "/":
-		return r.addr.Chroot
-	}
-	return r.addr.Chroot + path
-}
+func (r *Reader) full(path string) string { return zkwire.FullPath(r.addr.Chroot, path) }
 
 type answer[T any] struct {
 	value T

@@ -15,42 +15,39 @@ import (
 // and znodes that may not be read, are collected into a PartialError. A znode
 // that went away meanwhile is skipped: it is absent now.
 func (r *Reader) scan(ctx context.Context, paths []string, take func(path string, n node) *NodeError) error {
+	return r.bulk(ctx, zkwire.Data, paths, func(path string, got zkwire.Result) *NodeError {
+		return take(path, node{present: true, data: got.Data, stat: zk.Stat(got.Stat)})
+	})
+}
+
+// bulk sends one kind of request for many znodes after a sync, and calls take for each znode that it could read.
+// The errors of take, and the znodes that exist but are unreadable, are returned as a *PartialError.
+func (r *Reader) bulk(ctx context.Context, kind zkwire.Kind, paths []string, take func(path string, got zkwire.Result) *NodeError) error {
 	if len(paths) == 0 {
 		return nil
 	}
 	ops := make([]zkwire.Op, len(paths))
 	for i, path := range paths {
-		ops[i] = zkwire.Op{Kind: zkwire.Data, Path: path}
+		ops[i] = zkwire.Op{Kind: kind, Path: path}
 	}
 	var faults faults
-	err := r.bulk(ctx, ops, func(i int, got zkwire.Result) {
-		switch got.Outcome {
-		case zkwire.Found:
-			faults.add(take(paths[i], node{present: true, data: got.Data, stat: zk.Stat(got.Stat)}))
-		case zkwire.Absent:
-		default:
-			faults.add(hidden(paths[i], got.Outcome))
-		}
-	})
-	if err != nil {
-		return err
-	}
-	return faults.err()
-}
-
-// bulk asks for many znodes after a sync.
-func (r *Reader) bulk(ctx context.Context, ops []zkwire.Op, take func(i int, got zkwire.Result)) error {
 	_, err := r.wire.Sync(ctx)
 	if err == nil {
 		err = r.wire.Read(ctx, ops, func(i int, got zkwire.Result) error {
-			take(i, got)
+			switch got.Outcome {
+			case zkwire.Found:
+				faults.add(take(paths[i], got))
+			case zkwire.Absent:
+			default:
+				faults.add(hidden(paths[i], got.Outcome))
+			}
 			return nil
 		})
 	}
 	if err != nil {
-		return r.unreachable(ops[0].Path, err)
+		return r.unreachable(paths[0], err)
 	}
-	return nil
+	return faults.err()
 }
 
 // hidden is a znode that exists and gave no content.
@@ -99,26 +96,10 @@ func (r *Reader) children(ctx context.Context, path string) ([]string, bool, err
 // exist has no entry; one that may not be read is an error.
 func (r *Reader) childrenOf(ctx context.Context, paths []string) (map[string][]string, error) {
 	out := make(map[string][]string, len(paths))
-	if len(paths) == 0 {
-		return out, nil
-	}
-	ops := make([]zkwire.Op, len(paths))
-	for i, path := range paths {
-		ops[i] = zkwire.Op{Kind: zkwire.Children, Path: path}
-	}
-	var faults faults
-	err := r.bulk(ctx, ops, func(i int, got zkwire.Result) {
-		switch got.Outcome {
-		case zkwire.Found:
-			sort.Strings(got.Children)
-			out[paths[i]] = got.Children
-		case zkwire.Absent:
-		default:
-			faults.add(hidden(paths[i], got.Outcome))
-		}
+	err := r.bulk(ctx, zkwire.Children, paths, func(path string, got zkwire.Result) *NodeError {
+		sort.Strings(got.Children)
+		out[path] = got.Children
+		return nil
 	})
-	if err != nil {
-		return nil, err
-	}
-	return out, faults.err()
+	return out, err
 }

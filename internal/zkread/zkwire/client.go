@@ -174,7 +174,7 @@ func (c *Client) open(ctx context.Context, i int) bool {
 }
 
 func (c *Client) sync(ctx context.Context, on *conn) (int64, error) {
-	asked, err := on.ask(ctx, opSync, func(e *encoder) { e.string(full(c.addr.Chroot, "/")) }, piece)
+	asked, err := on.ask(ctx, opSync, func(e *encoder) { e.string(FullPath(c.addr.Chroot, "/")) }, piece)
 	if err != nil {
 		return 0, err
 	}

@@ -68,11 +68,7 @@ func (d *decoder) buffer() []byte {
 	if n == -1 {
 		return nil
 	}
-	b := d.take(int(n))
-	if b == nil && d.err == nil {
-		b = []byte{}
-	}
-	return b
+	return d.take(int(n))
 }
 
 func (d *decoder) string() string { return string(d.buffer()) }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"io"
 	"net"
 	"sync"
 	"time"
@@ -78,10 +79,9 @@ type proving struct {
 	limit  time.Duration
 	failed func(error)
 
-	once  sync.Once
-	in    *bufio.Reader
-	begun *bytes.Reader
-	err   error
+	once sync.Once
+	in   io.Reader // the connect response, which prove has consumed, and then the connection
+	err  error
 }
 
 // Read proves the credentials first.
@@ -89,9 +89,6 @@ func (p *proving) Read(into []byte) (int, error) {
 	p.once.Do(p.prove)
 	if p.err != nil {
 		return 0, p.err
-	}
-	if p.begun.Len() > 0 {
-		return p.begun.Read(into)
 	}
 	return p.in.Read(into)
 }
@@ -101,11 +98,10 @@ func (p *proving) prove() {
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() { p.Conn.Close() })
 	defer stop()
-	p.in = bufio.NewReaderSize(p.Conn, 64<<10)
-	h := &handshake{net: p.Conn, in: p.in}
+	h := &handshake{net: p.Conn, in: bufio.NewReaderSize(p.Conn, 64<<10)}
 	body, err := h.frame()
 	if err == nil {
-		p.begun = bytes.NewReader(append(binary.BigEndian.AppendUint32(nil, uint32(len(body))), body...))
+		p.in = io.MultiReader(bytes.NewReader(append(binary.BigEndian.AppendUint32(nil, uint32(len(body))), body...)), h.in)
 		err = p.login.prove(ctx, p.server, h)
 	}
 	if err != nil {

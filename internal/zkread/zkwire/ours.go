@@ -12,12 +12,12 @@ import (
 
 // ownSessions tracks the sessions of this process. The client address cannot distinguish them from
 // other clients on the same host or behind the same NAT.
-var ownSessions struct {
+var ownSessions = struct {
 	sync.Mutex
 	conns map[*sessionRecorder]bool
 	// opening are connections whose session ID has not been read yet.
 	opening map[*sessionRecorder]chan struct{}
-}
+}{conns: map[*sessionRecorder]bool{}, opening: map[*sessionRecorder]chan struct{}{}}
 
 // sessionLinger is how long a server may continue to list a session after its connection is closed.
 const sessionLinger = time.Minute
@@ -59,9 +59,6 @@ func (l Login) openSession(ctx context.Context, server string) (net.Conn, error)
 	n := &sessionRecorder{Conn: conn}
 	ownSessions.Lock()
 	defer ownSessions.Unlock()
-	if ownSessions.opening == nil {
-		ownSessions.opening = map[*sessionRecorder]chan struct{}{}
-	}
 	ownSessions.opening[n] = make(chan struct{})
 	return n, nil
 }
@@ -98,9 +95,6 @@ func (n *sessionRecorder) Read(buf []byte) (int, error) {
 func (n *sessionRecorder) registerSession() {
 	ownSessions.Lock()
 	defer ownSessions.Unlock()
-	if ownSessions.conns == nil {
-		ownSessions.conns = map[*sessionRecorder]bool{}
-	}
 	maps.DeleteFunc(ownSessions.conns, func(c *sessionRecorder, _ bool) bool {
 		return !c.closed.IsZero() && time.Since(c.closed) > sessionLinger
 	})

@@ -97,13 +97,14 @@ func encodeMulti(e *encoder, chroot string, ops []Op) {
 }
 
 func encodeOp(e *encoder, chroot string, op Op) {
-	e.string(full(chroot, op.Path))
+	e.string(FullPath(chroot, op.Path))
 	if op.Kind != Access {
 		e.bool(false) // no watch
 	}
 }
 
-func full(chroot, path string) string {
+// FullPath returns the path that the server knows for a path below the chroot.
+func FullPath(chroot, path string) string {
 	if chroot != "" && path == "/" {
 		return chroot
 	}
