@@ -24,7 +24,7 @@ const (
 // of its own. After a command that failed the files are looked at.
 type argvFiles struct {
 	on     runner
-	redact func(string) string // of what errors show; nil keeps all
+	redact Redactor // of what errors show; nil keeps all
 }
 
 func (a argvFiles) look(ctx context.Context, paths ...string) ([]entry, error) {
@@ -204,17 +204,10 @@ func (a argvFiles) do(ctx context.Context, at string, stdin []byte, argv ...stri
 func (a argvFiles) run(ctx context.Context, stdin []byte, limit int64, argv ...string) (execResult, error) {
 	r, err := a.on.run(ctx, argv, stdin, limit)
 	if err != nil {
-		return execResult{}, &wayError{err: err, text: a.shown(err.Error())}
+		return execResult{}, &wayError{err: err, text: a.redact.text(err.Error())}
 	}
-	r.stderr = a.shown(r.stderr)
+	r.stderr = a.redact.text(r.stderr)
 	return r, nil
-}
-
-func (a argvFiles) shown(text string) string {
-	if a.redact == nil {
-		return text
-	}
-	return a.redact(text)
 }
 
 // wayError is a way to the node that failed. It is never a missing or closed

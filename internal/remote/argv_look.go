@@ -7,7 +7,6 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -86,16 +85,16 @@ func (a argvFiles) stat(ctx context.Context, paths []string) (map[string]entry, 
 // unseen says why a path shows as little as its folder: a folder on the way is
 // missing, then so is the path; or it may not be entered, or is no folder.
 func (a argvFiles) unseen(ctx context.Context, at string) (entry, error) {
-	var way []string
+	var ancestors, way []string
 	for dir := path.Dir(at); dir != "/"; dir = path.Dir(dir) {
-		way = append(way, dir, entered(dir))
+		ancestors, way = append(ancestors, dir), append(way, dir, entered(dir))
 	}
 	found, err := a.stat(ctx, way)
 	if err != nil {
 		return entry{}, err
 	}
-	for dir := range ancestors(at) {
-		if _, ok := found[entered(dir)]; ok || dir == "/" {
+	for _, dir := range slices.Backward(ancestors) {
+		if _, ok := found[entered(dir)]; ok {
 			continue
 		}
 		switch e, ok := found[dir]; {
@@ -110,57 +109,30 @@ func (a argvFiles) unseen(ctx context.Context, at string) (entry, error) {
 	return entry{}, errors.New("its directory was created or became accessible during the read")
 }
 
-// ancestors are the folders on the way to a path, the root first.
-func ancestors(at string) func(func(string) bool) {
-	return func(yield func(string) bool) {
-		for i, c := range at {
-			if c == '/' && i > 0 && !yield(at[:i]) {
-				return
-			}
-		}
-	}
-}
-
 func parseStat(line string) (name string, e entry, err error) {
 	line, whole := strings.CutSuffix(line, "\n")
 	fields := strings.SplitN(line, " ", 8)
 	if strings.HasSuffix(line, "\r") {
 		return "", e, errors.New("the access command allocates a terminal, which alters the output of commands: remove -t")
 	}
-	if !whole || len(fields) != 8 {
-		return "", e, fmt.Errorf("stat printed %q", plain(line))
+	var mode, uid, gid uint32
+	var size, mtime uint64
+	_, err = fmt.Sscanf(line, "%x %d %d %d %d %d %d ", &mode, &size, &e.device, &e.inode, &uid, &gid, &mtime)
+	if err != nil || !whole || len(fields) != 8 {
+		return "", entry{}, fmt.Errorf("stat printed %q", plain(line))
 	}
-	mode, err := strconv.ParseUint(fields[0], 16, 32)
-	if err != nil {
-		return "", e, fmt.Errorf("stat printed %q", plain(line))
-	}
-	var n [6]int64
-	for i := range n {
-		v, err := strconv.ParseUint(fields[i+1], 10, 64)
-		if err != nil {
-			return "", e, fmt.Errorf("stat printed %q", plain(line))
-		}
-		n[i] = int64(v)
-	}
-	return fields[7], entry{exists: true, mode: fileMode(uint32(mode)), size: n[0], device: uint64(n[1]), inode: uint64(n[2]),
-		uid: int(n[3]), gid: int(n[4]), mtime: time.Unix(n[5], 0)}, nil
+	e.exists, e.mode, e.size, e.mtime = true, fileMode(mode), int64(size), time.Unix(int64(mtime), 0)
+	e.uid, e.gid = int(uid), int(gid)
+	return fields[7], e, nil
 }
 
-// fileMode translates st_mode, as os.Stat does.
+// fileMode translates st_mode. Pipes, sockets and devices are all irregular files.
 func fileMode(mode uint32) fs.FileMode {
 	out := fs.FileMode(mode & 0o777)
 	switch mode & syscall.S_IFMT {
 	case syscall.S_IFREG:
 	case syscall.S_IFDIR:
 		out |= fs.ModeDir
-	case syscall.S_IFIFO:
-		out |= fs.ModeNamedPipe
-	case syscall.S_IFSOCK:
-		out |= fs.ModeSocket
-	case syscall.S_IFCHR:
-		out |= fs.ModeDevice | fs.ModeCharDevice
-	case syscall.S_IFBLK:
-		out |= fs.ModeDevice
 	default:
 		out |= fs.ModeIrregular
 	}

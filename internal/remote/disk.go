@@ -97,12 +97,5 @@ func (w *writing) put(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	tmp, err := w.aside(ctx, w.target, w.data, attrs)
-	if err != nil {
-		return err
-	}
-	if err := w.on.rename(ctx, tmp, w.target); err != nil {
-		return w.drop(ctx, tmp, err)
-	}
-	return nil
+	return w.place(ctx, w.target, w.data, attrs)
 }

@@ -19,7 +19,7 @@ func Pipe(ctx context.Context, node Node, argv []string, input []byte, limit int
 	ctx, cancel := limited(ctx, runLimit)
 	defer cancel()
 	var transport runner
-	var redact func(string) string
+	var redact Redactor
 	switch n := node.(type) {
 	case *Local:
 		transport, redact = process{env: n.Env}, n.Redact

@@ -83,14 +83,7 @@ func (o operations[F]) Stat(ctx context.Context, path string) (Info, error) {
 func (o operations[F]) ReadFile(ctx context.Context, path string) ([]byte, error) {
 	ctx, cancel := limited(ctx, fileLimit)
 	defer cancel()
-	e, err := lookAt(ctx, o.on, path)
-	if err == nil && !e.exists {
-		err = fs.ErrNotExist
-	}
-	var data []byte
-	if err == nil {
-		data, err = readWhole(ctx, o.on, path, e)
-	}
+	data, err := readFile(ctx, o.on, path)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", path, bare(err))
 	}
@@ -161,4 +154,16 @@ func bare(err error) error {
 		return p.Err
 	}
 	return err
+}
+
+// readFile returns the whole content of a regular file that must exist.
+func readFile(ctx context.Context, on files, path string) ([]byte, error) {
+	e, err := lookAt(ctx, on, path)
+	if err != nil {
+		return nil, err
+	}
+	if !e.exists {
+		return nil, fs.ErrNotExist
+	}
+	return readWhole(ctx, on, path, e)
 }

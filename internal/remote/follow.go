@@ -95,7 +95,7 @@ func (m *Manual) Follow(_ context.Context, argv []string) (io.ReadCloser, error)
 }
 
 // follow runs a script that ends with its standard input, which it gives too.
-func (p process) follow(ctx context.Context, script string, argv []string, redact func(string) string) (io.ReadCloser, io.Writer, error) {
+func (p process) follow(ctx context.Context, script string, argv []string, redact Redactor) (io.ReadCloser, io.Writer, error) {
 	f := newFollowed(argv, redact)
 	notStarted := func(err error) (io.ReadCloser, io.Writer, error) {
 		return nil, nil, &NotStartedError{Argv: f.argv, Err: err}
@@ -144,17 +144,13 @@ func (p process) unbegun(way string, f *followed, exit int) error {
 	if exit == 127 && len(f.stderr.noise.data)+len(f.stdout.noise.data) == 0 { // of followScript
 		return fmt.Errorf("%s on the node: %w", f.argv[0], exec.ErrNotFound)
 	}
-	r := execResult{exit: exit, stderr: f.stderr.noise.text()}
-	if f.redact != nil {
-		r.stderr = f.redact(r.stderr)
-	}
-	return failure(way, r)
+	return failure(way, execResult{exit: exit, stderr: f.redact.text(f.stderr.noise.text())})
 }
 
 // followed is what a command prints that follows something.
 type followed struct {
 	argv   []string // redacted
-	redact func(string) string
+	redact Redactor
 	mark   string
 	end    func() // has the command end; may be called again
 
@@ -170,8 +166,8 @@ type followed struct {
 	err    error
 }
 
-func newFollowed(argv []string, redact func(string) string) *followed {
-	f := &followed{argv: redactedArgv(argv, redact), redact: redact, mark: rand.Text(),
+func newFollowed(argv []string, redact Redactor) *followed {
+	f := &followed{argv: redact.argv(argv), redact: redact, mark: rand.Text(),
 		complaint: rear{limit: maxComplaint}, began: make(chan struct{}), over: make(chan struct{})}
 	f.read, f.out = io.Pipe()
 	// Either mark will do: over ssh the other stream waits until this one is read.
@@ -238,11 +234,7 @@ func (f *followed) finish(err error) {
 	case f.exit != nil && *f.exit == 0:
 		f.err = fmt.Errorf("%s %w", f.argv[0], ErrNothingToFollow)
 	case f.exit != nil:
-		complaint := f.complaint.text()
-		if f.redact != nil {
-			complaint = f.redact(complaint)
-		}
-		f.err = failure(f.argv[0], execResult{exit: *f.exit, stderr: complaint})
+		f.err = failure(f.argv[0], execResult{exit: *f.exit, stderr: f.redact.text(f.complaint.text())})
 	default:
 		f.err = fmt.Errorf("%s: the connection to the node was closed", f.argv[0])
 	}

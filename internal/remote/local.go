@@ -7,7 +7,7 @@ type Local struct {
 	// empty means a folder of this user's own in the system's temporary folder.
 	Dir string
 	// Redact replaces secrets in output and in the argv of errors; nil keeps all.
-	Redact func(string) string
+	Redact Redactor
 	// Env is added to the environment of the commands that Run starts.
 	Env []string
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -95,25 +96,7 @@ func setExit(r *Result, state *os.ProcessState, waitErr error) error {
 
 // childEnv keeps the service's own settings, its token among them, from nodes.
 func childEnv(env []string) []string {
-	kept := make([]string, 0, len(env))
-	for _, e := range env {
-		if !strings.HasPrefix(e, "MIGRATOR_") {
-			kept = append(kept, e)
-		}
-	}
-	return kept
+	return slices.DeleteFunc(slices.Clone(env), func(e string) bool { return strings.HasPrefix(e, "MIGRATOR_") })
 }
 
-func (l *Local) redacted(argv []string) []string { return redactedArgv(argv, l.Redact) }
-
-// redactedArgv is argv as errors may show it.
-func redactedArgv(argv []string, redact func(string) string) []string {
-	out := make([]string, len(argv))
-	for i, a := range argv {
-		out[i] = a
-		if redact != nil {
-			out[i] = redact(a)
-		}
-	}
-	return out
-}
+func (l *Local) redacted(argv []string) []string { return l.Redact.argv(argv) }

@@ -76,15 +76,12 @@ func (r Result) Output() string {
 func (r Result) ErrOutput() string { return cmp.Or(r.RawErr.Reveal(), r.Stderr) }
 
 // covered is the result as people may see it.
-func (r Result) covered(redact func(string) string) Result {
-	if redact == nil {
-		return r
-	}
-	shown := redact(r.Stdout)
+func (r Result) covered(redact Redactor) Result {
+	shown := redact.text(r.Stdout)
 	if shown != r.Stdout {
 		r.Raw = config.NewSecret(r.Stdout)
 	}
-	shownErr := redact(r.Stderr)
+	shownErr := redact.text(r.Stderr)
 	if shownErr != r.Stderr {
 		r.RawErr = config.NewSecret(r.Stderr)
 	}

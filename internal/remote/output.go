@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -107,15 +108,9 @@ func (s *stream) text() (string, bool, error) {
 	if err != nil {
 		return "", s.cut, err
 	}
-	all := append(append([]byte(nil), s.earlier...), data...)
-	cut := s.cut || start > 0 || len(all) > MaxOutput
-	if len(all) > MaxOutput {
-		all = all[len(all)-MaxOutput:]
-	}
-	if cut {
-		all = afterCut(all)
-	}
-	return strings.ToValidUTF8(string(all), "\uFFFD"), cut, nil
+	tail := rear{limit: MaxOutput, cut: s.cut || start > 0}
+	_, _ = tail.Write(slices.Concat(s.earlier, data)) // never fails
+	return tail.text(), tail.cut, nil
 }
 
 // splitLine cuts after the first line; a text of one line stays whole.
@@ -162,19 +157,16 @@ func (s *stream) close() {
 // that nobody writes to seldom stay.
 const sweptEvery = 10 * time.Second
 
-var swept struct {
+var swept = struct {
 	sync.Mutex
 	at map[string]time.Time // by folder
-}
+}{at: map[string]time.Time{}}
 
 // sweepNow sweeps a folder when that is due.
 func sweepNow(dir string) error {
 	swept.Lock()
 	due := time.Since(swept.at[dir]) >= sweptEvery
 	if due {
-		if swept.at == nil {
-			swept.at = map[string]time.Time{}
-		}
 		swept.at[dir] = time.Now()
 	}
 	swept.Unlock()

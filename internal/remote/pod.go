@@ -21,14 +21,14 @@ import (
 type Pod struct {
 	operations[argvFiles]
 	exec   podExec
-	redact func(string) string
+	redact Redactor
 }
 
 var _ Disk = (*Pod)(nil)
 
 // NewPod returns a Pod without contacting Kubernetes. redact, if not nil, removes secrets from
 // output and errors.
-func NewPod(p config.Pod, redact func(string) string) *Pod {
+func NewPod(p config.Pod, redact Redactor) *Pod {
 	run := func(ctx context.Context, other config.Pod, argv ...string) ([]byte, error) {
 		r, err := NewPod(other, redact).on.run(ctx, nil, MaxFile, argv...)
 		if err == nil && r.exit != 0 {
@@ -96,7 +96,7 @@ func (p *Pod) Run(ctx context.Context, argv []string) (Result, error) {
 	ctx, cancel := limited(ctx, runLimit)
 	defer cancel()
 	if err := startable(ctx, argv); err != nil {
-		return Result{}, &NotStartedError{Argv: redactedArgv(argv, p.redact), Err: err}
+		return Result{}, &NotStartedError{Argv: p.redact.argv(argv), Err: err}
 	}
 	var res Result
 	var err error
@@ -121,7 +121,7 @@ func (p *Pod) Run(ctx context.Context, argv []string) (Result, error) {
 		return p.runInPod(ctx, argv)
 	}
 	if errors.Is(err, kube.ErrStopDelayed) {
-		return res, &NotStartedError{Argv: redactedArgv(argv, p.redact), Err: err}
+		return res, &NotStartedError{Argv: p.redact.argv(argv), Err: err}
 	}
 	if errors.Is(err, kube.ErrUnavailable) { // the request may have taken effect
 		err = fmt.Errorf("%w: %w", ErrLost, err)
@@ -146,7 +146,7 @@ func (p *Pod) runInPod(ctx context.Context, argv []string) (Result, error) {
 		return Result{}, err
 	}
 	if r.exit == 127 && strings.Contains(r.stderr, argv[0]+": not found") {
-		return Result{}, &NotStartedError{Argv: redactedArgv(argv, p.redact), Err: fmt.Errorf("%s in the pod: %w", argv[0], exec.ErrNotFound)}
+		return Result{}, &NotStartedError{Argv: p.redact.argv(argv), Err: fmt.Errorf("%s in the pod: %w", argv[0], exec.ErrNotFound)}
 	}
 	out := rear{limit: MaxOutput}
 	_, _ = out.Write(r.stdout) // never fails
@@ -211,7 +211,7 @@ func (p *Pod) Follow(ctx context.Context, argv []string) (io.ReadCloser, error) 
 func (p *Pod) follow(ctx context.Context, script string, argv []string) (io.ReadCloser, io.Writer, error) {
 	prefix, err := p.exec.prefix(ctx, true)
 	if err != nil {
-		return nil, nil, &NotStartedError{Argv: redactedArgv(argv, p.redact), Err: err}
+		return nil, nil, &NotStartedError{Argv: p.redact.argv(argv), Err: err}
 	}
 	return process{prefix: prefix}.follow(ctx, script, argv, p.redact)
 }

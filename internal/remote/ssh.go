@@ -25,7 +25,7 @@ type SSH struct {
 	operations[argvFiles]
 	way overSSH
 	// Redact replaces secrets in output and in the argv of errors; nil keeps all.
-	Redact func(string) string
+	Redact Redactor
 }
 
 // NewSSH returns the node that an access of kind ssh describes. Nothing is
@@ -34,12 +34,7 @@ func NewSSH(access config.Access) *SSH { return newSSH(&links, access) }
 
 func newSSH(pool *sshlink.Pool, access config.Access) *SSH {
 	s := &SSH{Redact: secrets.Redact, way: overSSH{pool: pool, way: sshlink.NewWay(access), become: access.SSH.Become}}
-	s.way.redact = func(text string) string {
-		if s.Redact == nil {
-			return text
-		}
-		return s.Redact(text)
-	}
+	s.way.redact = func(text string) string { return s.Redact.text(text) }
 	s.on = argvFiles{on: s.way, redact: s.way.redact}
 	return s
 }

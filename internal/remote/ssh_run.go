@@ -18,7 +18,7 @@ type overSSH struct {
 	pool   *sshlink.Pool
 	way    sshlink.Way
 	become []string
-	redact func(string) string
+	redact Redactor
 }
 
 func (o overSSH) run(ctx context.Context, argv []string, stdin []byte, limit int64) (execResult, error) {
@@ -68,7 +68,7 @@ func sendable(ctx context.Context, argv []string) error {
 
 // refusal says why the host did not start a command that it was given.
 func (o overSSH) refusal(program string, ended sshlink.Ended, stderr *markedStream) error {
-	said := plain(o.redact(stderr.noise.text()))
+	said := plain(o.redact.text(stderr.noise.text()))
 	where := "on " + o.way.Host
 	switch {
 	case said == "" && ended.Exit == 127:
@@ -121,7 +121,7 @@ func (s *SSH) Run(ctx context.Context, argv []string) (Result, error) {
 	return result, fmt.Errorf("run %s: the shell on %s exited (code %d) before it reported the command's result", strings.Join(s.redacted(argv), " "), s.way.way.Host, ended.Exit)
 }
 
-func (s *SSH) redacted(argv []string) []string { return redactedArgv(argv, s.Redact) }
+func (s *SSH) redacted(argv []string) []string { return s.Redact.argv(argv) }
 
 // exitOf is the exit code of a command that the host told of.
 func exitOf(e sshlink.Ended) int {

@@ -30,7 +30,7 @@ type Wrapper struct {
 
 // NewWrapper returns the node behind an argv prefix. Redact replaces secrets in
 // output and errors, the prefix's own among them; nil keeps all.
-func NewWrapper(prefix []string, redact func(string) string) *Wrapper {
+func NewWrapper(prefix []string, redact Redactor) *Wrapper {
 	w := &Wrapper{local: Local{Redact: redact}, prefix: prefix}
 	w.on = argvFiles{on: process{prefix: prefix}, redact: redact}
 	return w
@@ -87,7 +87,7 @@ func (w *Wrapper) answers(ctx context.Context) error {
 	case r.exit != 0:
 		return fmt.Errorf("the access command cannot run commands: %w", failure("echo", r))
 	case string(r.stdout) != token+"\n":
-		return fmt.Errorf("the access command alters commands: echo %q printed %q", token, w.on.shown(plain(string(r.stdout))))
+		return fmt.Errorf("the access command alters commands: echo %q printed %q", token, w.on.redact.text(plain(string(r.stdout))))
 	}
 	return nil
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"path/filepath"
 	"strings"
 	"time"
@@ -152,11 +151,16 @@ func (w *writing) keep(ctx context.Context, present []byte, as model) error {
 		}
 		return err
 	}
-	aside, err := w.aside(ctx, backup, present, as)
+	return w.place(ctx, backup, present, as)
+}
+
+// place creates or replaces a file atomically, whatever it contains now.
+func (w *writing) place(ctx context.Context, path string, data []byte, as model) error {
+	aside, err := w.aside(ctx, path, data, as)
 	if err != nil {
 		return err
 	}
-	if err := w.on.rename(ctx, aside, backup); err != nil {
+	if err := w.on.rename(ctx, aside, path); err != nil {
 		return w.drop(ctx, aside, err)
 	}
 	return nil
@@ -203,14 +207,7 @@ func (w *writing) drop(ctx context.Context, aside string, cause error) error {
 
 // verify reads back. What cannot be read may have been written.
 func (w *writing) verify(ctx context.Context) error {
-	now, err := lookAt(ctx, w.on, w.target)
-	var got []byte
-	if err == nil && !now.exists {
-		err = fs.ErrNotExist
-	}
-	if err == nil {
-		got, err = readWhole(ctx, w.on, w.target, now)
-	}
+	got, err := readFile(ctx, w.on, w.target)
 	if err != nil {
 		return fmt.Errorf("read back: %w: %w", ErrInDoubt, err)
 	}

@@ -74,14 +74,8 @@ func looking(ctx context.Context, t *config.TLS, host string, out *Presented) *t
 	for _, s := range append(tls.CipherSuites(), tls.InsecureCipherSuites()...) {
 		c.CipherSuites = append(c.CipherSuites, s.ID)
 	}
-	c.VerifyPeerCertificate = func(raw [][]byte, _ [][]*x509.Certificate) error {
-		for _, der := range raw {
-			cert, err := x509.ParseCertificate(der)
-			if err != nil {
-				return fmt.Errorf("cannot parse its certificate: %w", err)
-			}
-			out.Chain = append(out.Chain, cert)
-		}
+	c.VerifyConnection = func(s tls.ConnectionState) error {
+		out.Chain = s.PeerCertificates
 		return nil
 	}
 	if t == nil {
@@ -151,10 +145,7 @@ func covers(name, host string) bool {
 // first certificate of a chain; nil when one has, or when that cannot be told.
 // Dates and names are not judged here.
 func Doubt(chain []*x509.Certificate, pool *x509.CertPool) error {
-	between := x509.NewCertPool()
-	for _, c := range chain[1:] {
-		between.AddCert(c)
-	}
+	between := poolOf(chain[1:])
 	leaf := chain[0]
 	at := leaf.NotBefore.Add(leaf.NotAfter.Sub(leaf.NotBefore) / 2)
 	_, err := leaf.Verify(x509.VerifyOptions{Roots: pool, Intermediates: between, CurrentTime: at, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})

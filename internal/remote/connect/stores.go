@@ -40,11 +40,7 @@ func trusted(ctx context.Context, t *config.TLS) (*x509.CertPool, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", t.Truststore, err)
 		}
-		pool := x509.NewCertPool()
-		for _, c := range list {
-			pool.AddCert(c)
-		}
-		return pool, nil
+		return poolOf(list), nil
 	}
 	return nil, nil
 }
@@ -122,10 +118,15 @@ func Authorities(data []byte, password config.Secret) (*x509.CertPool, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, c := range list {
+	return poolOf(list), nil
+}
+
+func poolOf(certificates []*x509.Certificate) *x509.CertPool {
+	pool := x509.NewCertPool()
+	for _, c := range certificates {
 		pool.AddCert(c)
 	}
-	return pool, nil
+	return pool
 }
 
 // own are the certificates that we can show. A keystore can have several.
@@ -321,9 +322,6 @@ func readPassword(ctx context.Context, from *config.SecretSource) (config.Secret
 }
 
 func wrongPassword(err error) error {
-	if err == nil {
-		return nil
-	}
 	return fmt.Errorf("cannot be opened as JKS, JCEKS or PKCS12: the password is wrong, or the file is corrupt: %w", err)
 }
 

@@ -116,10 +116,7 @@ func verifyChain(s tls.ConnectionState, roots *x509.CertPool) ([][]*x509.Certifi
 	if len(s.PeerCertificates) == 0 {
 		return nil, errors.New("the server presented no certificate")
 	}
-	between := x509.NewCertPool()
-	for _, c := range s.PeerCertificates[1:] {
-		between.AddCert(c)
-	}
+	between := poolOf(s.PeerCertificates[1:])
 	return s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between})
 }
 

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"migrator/internal/base/lists"
 )
 
 // endLimit is how long a command that is told to end may take before its session is cut.
@@ -78,12 +80,7 @@ func (h *host) admit(f *following) {
 func (h *host) dismiss(f *following) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	for i, other := range h.follows {
-		if other == f {
-			h.follows = append(h.follows[:i:i], h.follows[i+1:]...)
-			return
-		}
-	}
+	h.follows = lists.Without(h.follows, []*following{f})
 }
 
 // spare ends the newest of those that follow, and before them those that yield,

@@ -8,6 +8,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"migrator/internal/base/lists"
 )
 
 // host keeps the links to one host, and makes them.
@@ -156,11 +158,7 @@ func (h *host) forget(l *link) {
 }
 
 func (h *host) drop(l *link) {
-	for i, other := range h.links {
-		if other == l {
-			h.links = append(h.links[:i:i], h.links[i+1:]...)
-		}
-	}
+	h.links = lists.Without(h.links, []*link{l})
 	h.wake()
 }
 

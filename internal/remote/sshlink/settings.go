@@ -1,6 +1,7 @@
 package sshlink
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -161,10 +162,7 @@ func (s *settings) subject(condition string) (string, bool) {
 	case "originalhost":
 		return s.host, true
 	case "user":
-		if u := s.get("User"); u != "" {
-			return u, true
-		}
-		return s.me, true
+		return cmp.Or(s.get("User"), s.me), true
 	case "localuser":
 		return s.me, true
 	}
