@@ -10,6 +10,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 
 	"migrator/internal/base/limit"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -248,10 +249,8 @@ func (t texts) listed() texts {
 		return t
 	}
 	out := texts{set: true}
-	for part := range strings.SplitSeq(t.one.value, ",") {
-		if part = strings.TrimSpace(part); part != "" {
-			out.items = append(out.items, text{value: part, set: true})
-		}
+	for _, part := range lists.Split(t.one.value, ",") {
+		out.items = append(out.items, text{value: part, set: true})
 	}
 	return out
 }

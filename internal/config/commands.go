@@ -213,3 +213,13 @@ func (f filler) fill(at, s string) string {
 		return p
 	})
 }
+
+// localCommand reads a command that runs on the service's host.
+func (c *checker) localCommand(at string, raw texts, hint string) []string {
+	argv, ok := c.argvList(at, raw, hint)
+	if ok && (len(argv) == 0 || argv[0] == "") {
+		c.add(at, "empty: a command needs a program")
+	}
+	c.arguments(at, argv)
+	return argv
+}

@@ -90,9 +90,7 @@ var (
 // deliver reads the node's own `deliver`, or else that of its role, and `runs_with`.
 func (c *checker) deliver(s source, in filler, n *Node) {
 	at, file := s.text("runs_with", func(r rawSettings) text { return r.RunsWith })
-	if v, ok := c.scalar(at, file); ok {
-		n.RunsWith = c.absolute(at, in.fill(at, v))
-	}
+	n.RunsWith = c.pathOnNode(at, file, in)
 	at, raw := s.nodeAt+".deliver", s.own.Deliver
 	if raw == nil {
 		at, raw = s.defaultsAt+".deliver", s.common.Deliver
@@ -126,9 +124,7 @@ func (c *checker) deliver(s source, in filler, n *Node) {
 	case raw.Compose.set:
 		c.compose(at, raw, in, d)
 	default:
-		if v, ok := c.scalar(at+".env_file", raw.EnvFile); ok {
-			d.EnvFile = c.absolute(at+".env_file", in.fill(at+".env_file", v))
-		}
+		d.EnvFile = c.pathOnNode(at+".env_file", raw.EnvFile, in)
 	}
 	var ok bool
 	if d.Prefix, ok = c.required(at+".prefix", raw.Prefix, "KAFKA_ for the images of Confluent and Apache, or KAFKA_CFG_ for Bitnami's"); ok && !variablePrefix.MatchString(d.Prefix) {

@@ -176,3 +176,19 @@ func (c *checker) whole(at, file, folder string) string {
 	}
 	return file
 }
+
+// localPath reads an optional path on the service's host.
+func (c *checker) localPath(at string, raw text) string {
+	if v, ok := c.scalar(at, raw); ok {
+		return c.here(at, v)
+	}
+	return ""
+}
+
+// pathOnNode reads an optional path on a node, and fills in its placeholders.
+func (c *checker) pathOnNode(at string, raw text, in filler) string {
+	if v, ok := c.scalar(at, raw); ok {
+		return c.absolute(at, in.fill(at, v))
+	}
+	return ""
+}

@@ -89,8 +89,7 @@ func (c *checker) kafka(at string, raw rawMigration, m *Migration) {
 		c.addMissing(at+".bootstrap", "at least one broker as host:port")
 	}
 	for i, s := range servers {
-		host, port, err := net.SplitHostPort(s)
-		if err != nil || host == "" || !validPort(port) {
+		if !validHostPort(s) {
 			c.add(fmt.Sprintf("%s.bootstrap[%d]", at, i), "%q is not host:port%s", s, withPort(s))
 		}
 	}
@@ -291,11 +290,7 @@ func (c *checker) hooks(at string, raw rawMigration, m *Migration) {
 
 // command is an argv list for this machine, with placeholders that are filled when it runs.
 func (c *checker) command(at string, raw texts, known []string, which string) []string {
-	argv, ok := c.argvList(at, raw, "an argument list such as [systemctl, stop, puppet]; commands do not run in a shell")
-	if ok && (len(argv) == 0 || argv[0] == "") {
-		c.add(at, "empty: a command needs a program")
-	}
-	c.arguments(at, argv)
+	argv := c.localCommand(at, raw, "an argument list such as [systemctl, stop, puppet]; commands do not run in a shell")
 	words := shellWords{argv: argv, fills: known}
 	for i, a := range argv {
 		if wrong := words.in(i); wrong != "" {
@@ -345,4 +340,9 @@ func withPort(s string) string {
 func validPort(s string) bool {
 	n, err := strconv.Atoi(s)
 	return err == nil && n >= 1 && n <= 65535 && !strings.HasPrefix(s, "+")
+}
+
+func validHostPort(address string) bool {
+	host, port, err := net.SplitHostPort(address)
+	return err == nil && host != "" && validPort(port)
 }

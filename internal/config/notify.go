@@ -3,9 +3,7 @@ package config
 import (
 	"cmp"
 	"fmt"
-	"net"
 	"net/mail"
-	"net/url"
 	"slices"
 	"strings"
 )
@@ -131,9 +129,8 @@ func (c *checker) readHTTP(at string, raw rawReceiver, kind receiverKind, out *R
 
 // checkURL validates an HTTP or HTTPS URL. Errors omit the URL, because it may contain a token.
 func (c *checker) checkURL(at, v string) {
-	u, err := url.Parse(v)
-	switch {
-	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
+	switch u, ok := parseHTTPURL(v); {
+	case !ok:
 		c.add(at, "must be a URL such as https://migrator.example.org/")
 	case u.User != nil:
 		c.add(at, "the URL must not contain a user or password")
@@ -142,7 +139,7 @@ func (c *checker) checkURL(at, v string) {
 
 func (c *checker) readMail(at string, raw rawReceiver, _ receiverKind, out *Receiver) {
 	if v, ok := c.required(at+".server", raw.Server, "the mail server as host:port, such as smtp.example.org:587"); ok {
-		if host, port, err := net.SplitHostPort(v); err != nil || host == "" || !validPort(port) {
+		if !validHostPort(v) {
 			c.add(at+".server", "%q is not host:port", v)
 		}
 		out.Server = v

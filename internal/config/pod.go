@@ -96,9 +96,7 @@ func (r accessReader) kubernetes(to *Access) {
 		r.c.add(r.at("pod"), "%q is not a pod of a StatefulSet: add its ordinal, such as %s-0", pod, pod)
 	}
 	to.Pod.Context, _ = r.c.scalar(r.at("context"), r.raw.Context)
-	if v, ok := r.c.scalar(r.at("kubeconfig"), r.raw.Kubeconfig); ok {
-		to.Pod.Kubeconfig = r.c.here(r.at("kubeconfig"), v)
-	}
+	to.Pod.Kubeconfig = r.c.localPath(r.at("kubeconfig"), r.raw.Kubeconfig)
 }
 
 // pod completes a node that is a pod, and rejects what its StatefulSet decides.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/url"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -83,8 +82,7 @@ func (p *Process) judge(level string) error {
 	} else if !validPort(port) && port != "0" {
 		return fmt.Errorf("listen address %q: port is not a number from 0 to 65535", p.Listen)
 	}
-	u, err := url.Parse(p.Server)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil {
+	if u, ok := parseHTTPURL(p.Server); !ok || u.User != nil {
 		return fmt.Errorf("server must be a URL such as http://127.0.0.1:8420, without a user or password")
 	}
 	switch level {

@@ -39,3 +39,12 @@ func (c *checker) trustedProxies(at string, t texts) []netip.Prefix {
 	}
 	return out
 }
+
+// parseHTTPURL accepts an http or https URL with a host.
+func parseHTTPURL(text string) (u *url.URL, ok bool) {
+	u, err := url.Parse(text)
+	if err != nil || u.Host == "" {
+		return nil, false
+	}
+	return u, u.Scheme == "http" || u.Scheme == "https"
+}

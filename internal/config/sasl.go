@@ -2,7 +2,6 @@ package config
 
 import (
 	"fmt"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -179,9 +178,7 @@ func (c *checker) kerberos(at string, raw *rawSASL, service string) *Kerberos {
 		}
 	}
 	out.Host, _ = c.scalar(at+".service_host", raw.ServiceHost)
-	if v, ok := c.scalar(at+".krb5_conf", raw.Krb5Conf); ok {
-		out.Conf = c.here(at+".krb5_conf", v)
-	}
+	out.Conf = c.localPath(at+".krb5_conf", raw.Krb5Conf)
 	c.warnOfIgnoredKrb5(at+".krb5_conf", out.Conf)
 	out.KDCs, _ = c.list(at+".kdc", raw.KDC.listed(), "[kdc1.example.com, kdc2.example.com:88]")
 	return out
@@ -206,9 +203,7 @@ func (c *checker) oauth(at string, raw *rawSASL) *OAuth {
 		return out
 	}
 	if v, ok := c.required(at+".token_url", raw.TokenURL, "the identity provider's token endpoint; alternatively, set token"); ok {
-		u, err := url.Parse(v)
-		isHTTP := err == nil && (u.Scheme == "https" || u.Scheme == "http")
-		if !isHTTP || u.Host == "" || u.User != nil {
+		if u, isHTTP := parseHTTPURL(v); !isHTTP || u.User != nil {
 			c.add(at+".token_url", "write an https URL without credentials, such as https://idp.example.com/oauth2/token")
 		} else if u.Scheme == "http" && !isLoopback(u.Hostname()) {
 			c.warn(at+".token_url", "the client secret would cross the network unencrypted: use https")
@@ -220,9 +215,7 @@ func (c *checker) oauth(at string, raw *rawSASL) *OAuth {
 		c.addMissing(at+".client_secret", "specify where it is stored, such as {env: OAUTH_CLIENT_SECRET}")
 	}
 	out.Scope, _ = c.scalar(at+".scope", raw.Scope)
-	if v, ok := c.scalar(at+".token_ca", raw.TokenCA); ok {
-		out.TokenCA = c.here(at+".token_ca", v)
-	}
+	out.TokenCA = c.localPath(at+".token_ca", raw.TokenCA)
 	if out.TokenTLS = c.tls(at+".token_tls", raw.TokenTLS); out.TokenTLS != nil && out.TokenCA != "" {
 		c.add(at+".token_tls", "cannot be combined with token_ca: set only one")
 	}
@@ -233,7 +226,5 @@ func (c *checker) oauth(at string, raw *rawSASL) *OAuth {
 // jaasFile reads the path of a node's JAAS file, for nodes whose command line does not include it.
 func (c *checker) jaasFile(s source, in filler, n *Node) {
 	at, raw := s.text("jaas_file", func(r rawSettings) text { return r.JAASFile })
-	if v, ok := c.scalar(at, raw); ok {
-		n.JAASFile = c.absolute(at, in.fill(at, v))
-	}
+	n.JAASFile = c.pathOnNode(at, raw, in)
 }

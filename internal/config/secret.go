@@ -124,12 +124,7 @@ func (c *checker) secret(at string, raw rawSecret) *SecretSource {
 		out.Key, _ = c.scalar(at+".key", raw.key)
 		out.Section, out.Option = raw.section, raw.option
 	case raw.command.set:
-		argv, ok := c.argvList(at+".command", raw.command, "an argument list such as [pass, show, kafka]")
-		if ok && (len(argv) == 0 || argv[0] == "") {
-			c.add(at+".command", "empty: a command needs a program")
-		}
-		c.arguments(at+".command", argv)
-		out.Command = argv
+		out.Command = c.localCommand(at+".command", raw.command, "an argument list such as [pass, show, kafka]")
 	}
 	line, column := position(c.doc, at)
 	c.secrets = append(c.secrets, PlacedSecret{At: Problem{File: c.file, Path: at, Line: line, Column: column}, From: out})

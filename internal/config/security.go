@@ -88,18 +88,11 @@ func (c *checker) tls(at string, raw *rawTLS) *TLS {
 		InlineCA:           c.secret(at+".ca", raw.inlineCA),
 		InlineCert:         c.secret(at+".cert", raw.inlineCert),
 		InlineKey:          c.secret(at+".key", raw.inlineKey),
-	}
-	for _, f := range []struct {
-		key string
-		raw text
-		to  *string
-	}{
-		{"ca", raw.CA, &out.CA}, {"cert", raw.Cert, &out.Cert}, {"key", raw.Key, &out.Key},
-		{"truststore", raw.Truststore, &out.Truststore}, {"keystore", raw.Keystore, &out.Keystore},
-	} {
-		if v, ok := c.scalar(at+"."+f.key, f.raw); ok {
-			*f.to = c.here(at+"."+f.key, v)
-		}
+		CA:                 c.localPath(at+".ca", raw.CA),
+		Cert:               c.localPath(at+".cert", raw.Cert),
+		Key:                c.localPath(at+".key", raw.Key),
+		Truststore:         c.localPath(at+".truststore", raw.Truststore),
+		Keystore:           c.localPath(at+".keystore", raw.Keystore),
 	}
 	out.ServerName, _ = c.scalar(at+".server_name", raw.ServerName)
 	check := true

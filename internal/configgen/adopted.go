@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -58,10 +59,8 @@ func union(own, inherited, separator string) string {
 	if strings.TrimSpace(own) == "" {
 		return inherited
 	}
-	for entry := range strings.SplitSeq(inherited, separator) {
-		entry = strings.TrimSpace(entry)
-		listed := slices.ContainsFunc(strings.Split(own, separator), func(e string) bool { return strings.TrimSpace(e) == entry })
-		if entry != "" && !listed {
+	for _, entry := range lists.Split(inherited, separator) {
+		if !slices.Contains(lists.Split(own, separator), entry) {
 			own = strings.TrimRight(own, separator+" ") + separator + entry
 		}
 	}

@@ -88,11 +88,7 @@ func interBrokerListener(doc *Document) (string, string, error) {
 		}
 		return protocol, protocol, nil
 	}
-	text, err := mapText(doc)
-	if err != nil {
-		return "", "", err
-	}
-	m, err := parseMap(text)
+	m, err := listenerProtocols(doc)
 	if err != nil {
 		return "", "", err
 	}

@@ -168,8 +168,7 @@ func checkAfter(node cluster.Node, mode cluster.Mode, doc *Document, s Settings)
 	if err := checkStores(doc); err != nil {
 		return err
 	}
-	connect, ok := doc.Value("zookeeper.connect")
-	if mode == cluster.ZKMigrating && (!ok || strings.TrimSpace(connect) == "") {
+	if mode == cluster.ZKMigrating && !filled(doc, "zookeeper.connect") {
 		return errors.New("zookeeper.connect is not set: a broker in ZooKeeper mode needs it")
 	}
 	return nil
@@ -185,11 +184,7 @@ func checkStores(doc *Document) error {
 	if err != nil {
 		return err
 	}
-	text, err := mapText(doc)
-	if err != nil {
-		return err
-	}
-	m, err := parseMap(text)
+	m, err := listenerProtocols(doc)
 	if err != nil {
 		return err
 	}

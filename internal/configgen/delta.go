@@ -77,15 +77,10 @@ func (d Delta) Apply(file []byte) ([]byte, error) {
 		return nil, err
 	}
 	for _, key := range d.Keys() {
-		value, set := d.Set[key]
-		_, there := doc.Value(key)
-		switch {
-		case !set:
+		if value, set := d.Set[key]; set {
+			err = doc.put(key, value)
+		} else {
 			_, err = doc.Remove(key)
-		case there:
-			err = doc.Set(key, value)
-		default:
-			err = doc.Append(key, value)
 		}
 		if err != nil {
 			return nil, err

@@ -51,12 +51,8 @@ func Opens(doc *Document, key string) bool {
 	if filled(doc, key) || isStoreKey(base) && filled(doc, base) {
 		return true
 	}
-	text, err := mapText(doc)
+	m, err := listenerProtocols(doc)
 	if err != nil || !prefixed {
-		return false
-	}
-	m, err := parseMap(text)
-	if err != nil {
 		return false
 	}
 	name, _, _ := strings.Cut(strings.TrimPrefix(key, "listener.name."), ".")

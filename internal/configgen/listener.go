@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -95,15 +96,7 @@ func listenerNames(doc *Document, key string) ([]string, error) {
 }
 
 // list splits as Kafka's list type does.
-func list(text string) []string {
-	var items []string
-	for item := range strings.SplitSeq(text, ",") {
-		if item = strings.TrimSpace(item); item != "" {
-			items = append(items, item)
-		}
-	}
-	return items
-}
+func list(text string) []string { return lists.Split(text, ",") }
 
 // HostPort is where a node is reached as host:port; it puts an IPv6 address in brackets.
 func HostPort(n cluster.Node) string {
@@ -135,4 +128,13 @@ func ListenerProtocol(configs map[string]string, listener string) string {
 	m, _ := parseMap(cmp.Or(strings.TrimSpace(configs["listener.security.protocol.map"]), defaultMap)) // Kafka rejects such a map too
 	protocol, _ := m.protocol(strings.TrimSpace(listener))
 	return strings.ToUpper(protocol)
+}
+
+// listenerProtocols parses the file's listener.security.protocol.map, or Kafka's default.
+func listenerProtocols(doc *Document) (protocolMap, error) {
+	text, err := mapText(doc)
+	if err != nil {
+		return nil, err
+	}
+	return parseMap(text)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -28,7 +29,7 @@ func notes(before *Document, in input) []string {
 	}
 	for _, key := range after.Keys() {
 		if lines := after.Lines(key); len(lines) > 1 {
-			out = append(out, fmt.Sprintf("%s is set on lines %s; the last one applies", bounded(key), joinLines(lines)))
+			out = append(out, fmt.Sprintf("%s is set on lines %s; the last one applies", bounded(key), humanize.Numbers(lines)))
 		}
 	}
 	class, _ := after.Value("authorizer.class.name")
@@ -36,7 +37,7 @@ func notes(before *Document, in input) []string {
 	case trimmed != "" && trimmed != aclAuthorizer && trimmed != standardAuthorizer:
 		out = append(out, fmt.Sprintf("authorizer.class.name %s is a third-party authorizer: it must support KRaft, and its ACLs are not migrated", bounded(trimmed)))
 	case trimmed == standardAuthorizer:
-		if users, ok := after.Value("super.users"); !ok || strings.TrimSpace(users) == "" {
+		if !filled(after, "super.users") {
 			out = append(out, fmt.Sprintf("StandardAuthorizer without super.users: %ss cannot register before the ACLs are loaded", role))
 		}
 	}
@@ -100,11 +101,7 @@ func clientStoreNote(in input) string {
 	if err != nil || in.node.Role != cluster.Broker || !has(in, "controller.listener.names") {
 		return ""
 	}
-	text, err := mapText(in.doc)
-	if err != nil {
-		return ""
-	}
-	m, err := parseMap(text)
+	m, err := listenerProtocols(in.doc)
 	if err != nil {
 		return ""
 	}
@@ -170,19 +167,5 @@ func foreignNote(doc *Document) string {
 	if len(foreign) == 0 {
 		return ""
 	}
-	const shown = 5
-	more := ""
-	if len(foreign) > shown {
-		more = fmt.Sprintf(" and %d more", len(foreign)-shown)
-		foreign = foreign[:shown]
-	}
-	return fmt.Sprintf("not a Kafka config, left unchanged: %s%s", strings.Join(foreign, ", "), more)
-}
-
-func joinLines(lines []int) string {
-	var items []string
-	for _, n := range lines {
-		items = append(items, fmt.Sprint(n))
-	}
-	return strings.Join(items, ", ")
+	return "not a Kafka config, left unchanged: " + humanize.List(foreign, 5)
 }

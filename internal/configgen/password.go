@@ -8,6 +8,7 @@ import (
 	"crypto/sha256"
 	"crypto/sha512"
 	"encoding/base64"
+	"errors"
 	"hash"
 	"slices"
 	"strconv"
@@ -52,10 +53,8 @@ func decryptPassword(text, secret string) string {
 	salt, errSalt := base64.StdEncoding.DecodeString(fields["salt"])
 	iv, errIV := base64.StdEncoding.DecodeString(fields["initializationVector"])
 	data, errData := base64.StdEncoding.DecodeString(fields["encryptedPassword"])
-	for _, err := range []error{errBits, errRounds, errLength, errSalt, errIV, errData} {
-		if err != nil {
-			return ""
-		}
+	if errors.Join(errBits, errRounds, errLength, errSalt, errIV, errData) != nil {
+		return ""
 	}
 	supported := known && fields["cipherAlgorithm"] == "AES/CBC/PKCS5Padding"
 	validKey := rounds >= 1 && rounds <= maxIterations && slices.Contains([]int{128, 192, 256}, bits)

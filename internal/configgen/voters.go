@@ -76,13 +76,10 @@ func WithVoters(file []byte, nodes []cluster.Node, dynamic bool) ([]byte, error)
 }
 
 func (d *Document) put(key, value string) error {
-	switch current, present := d.Value(key); {
-	case !present:
-		return d.Append(key, value)
-	case current != value:
+	if _, present := d.Value(key); present {
 		return d.Set(key, value)
 	}
-	return nil
+	return d.Append(key, value)
 }
 
 // Sibling derives a new controller's file from that of an existing controller. It replaces the ID,
