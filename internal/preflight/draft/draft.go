@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 )
@@ -196,9 +197,5 @@ func quoted(list []string) []string {
 
 // Missing names the brokers that no entry describes.
 func (c Cluster) Missing() string {
-	var ids []string
-	for _, id := range c.Absent {
-		ids = append(ids, fmt.Sprint(id))
-	}
-	return "these brokers have partitions but are not running, so they are not listed: " + strings.Join(ids, ", ") + ". Start them and run init again, or add them manually"
+	return "these brokers have partitions but are not running, so they are not listed: " + humanize.Numbers(c.Absent) + ". Start them and run init again, or add them manually"
 }

@@ -58,7 +58,7 @@ var anonymousSuperUsers = row{Row{Code: "MIG468", Severity: Block, Kind: gates.S
 
 func checkAnonymousSuperUsers(l *look) {
 	first := l.firstBroker()
-	if first.doc == nil || first.value(authorizerKey) == "" || slices.Contains(principals(first.value("super.users")), anonymous) {
+	if first.authorizer() == "" || slices.Contains(principals(first.value("super.users")), anonymous) {
 		return
 	}
 	listener := l.anonymousListener()

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -129,14 +130,14 @@ var noSuperUsers = row{Row{Code: "MIG325", Severity: Block, Kind: gates.Safety, 
 // readable, so whoever helps to make it readable must be a super user.
 func checkNoSuperUsers(l *look) {
 	for _, f := range l.brokerFiles() {
-		if f.value(authorizerKey) == "" || !slices.Contains([]string{aclAuthorizer, standardAuthorizer}, f.value(authorizerKey)) {
+		if !stockAuthorizer(f) {
 			continue
 		}
 		l.mustBeSuper(f, f.value("super.users"), f.at("super.users"))
 	}
 	first := l.firstBroker() // reads every file: once for all nodes
-	for _, n := range l.s.Migration.Nodes {
-		if v, ok := setting(n, "super.users"); n.Role == cluster.Controller && ok && first.doc != nil && first.value(authorizerKey) != "" {
+	for _, n := range l.controllerNodes() {
+		if v, ok := setting(n, "super.users"); ok && first.authorizer() != "" {
 			l.mustBeSuper(first, v, n.Name()+" settings in migrations.yaml")
 		}
 	}
@@ -151,7 +152,7 @@ func checkNoSuperUsers(l *look) {
 
 // anonymousNodesMustBeSuper covers a PLAINTEXT controller listener, on which no node has a name.
 func (l *look) anonymousNodesMustBeSuper(first propertiesFile) {
-	if first.doc == nil || l.s.Migration.Quorum.Listener.Protocol != "PLAINTEXT" || !slices.Contains([]string{aclAuthorizer, standardAuthorizer}, first.value(authorizerKey)) {
+	if l.s.Migration.Quorum.Listener.Protocol != "PLAINTEXT" || !stockAuthorizer(first) {
 		return
 	}
 	fix := "Use SASL or TLS in quorum.listener, and make the nodes' principals super users."
@@ -173,7 +174,7 @@ func (l *look) anonymousNodesMustBeSuper(first propertiesFile) {
 // migrations.yaml gives it must be one of their super users.
 func (l *look) callersMustBeSuper() {
 	first := l.firstBroker()
-	if first.doc == nil || first.value(authorizerKey) == "" || !strings.HasPrefix(l.s.Migration.Quorum.Listener.Protocol, "SASL_") {
+	if first.authorizer() == "" || !strings.HasPrefix(l.s.Migration.Quorum.Listener.Protocol, "SASL_") {
 		return
 	}
 	prefix := "listener.name." + strings.ToLower(l.s.Migration.Quorum.Listener.Name) + "."
@@ -216,15 +217,7 @@ func (l *look) mustBeSuper(f propertiesFile, users, where string) {
 	}
 }
 
-func principals(users string) []string {
-	var out []string
-	for p := range strings.SplitSeq(users, ";") {
-		if p = strings.TrimSpace(p); p != "" {
-			out = append(out, p)
-		}
-	}
-	return out
-}
+func principals(users string) []string { return lists.Split(users, ";") }
 
 // loginName is the user of a SASL/PLAIN or SCRAM login between brokers, when
 // the file itself has it.
@@ -294,4 +287,17 @@ func (l *look) firstBroker() propertiesFile {
 		return files[0]
 	}
 	return propertiesFile{}
+}
+
+// authorizer returns the authorizer class, or "" if there is no file, as after firstBroker found none.
+func (f propertiesFile) authorizer() string {
+	if f.doc == nil {
+		return ""
+	}
+	return f.value(authorizerKey)
+}
+
+// isThirdParty reports whether a config names a class that is not part of Kafka.
+func isThirdParty(class string) bool {
+	return class != "" && !strings.HasPrefix(class, "org.apache.kafka.")
 }

@@ -149,11 +149,8 @@ func checkUntrustedCertificates(l *look) {
 }
 
 func (l *look) node(id int32) config.Node {
-	i := slices.IndexFunc(l.s.Migration.Nodes, func(n config.Node) bool { return n.ID == id })
-	if i < 0 {
-		return config.Node{}
-	}
-	return l.s.Migration.Nodes[i]
+	n, _ := l.s.Migration.Node(id) // the survey names only nodes of the migration
+	return n
 }
 
 var untoldCertificates = row{Row{Code: "MIG386", Severity: Warn, Title: "A node's certificate, principal or truststore cannot be checked.",

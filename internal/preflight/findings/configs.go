@@ -22,18 +22,19 @@ type entity struct {
 	wrong            []string          // keys whose value is no text
 }
 
-// entities are the znodes of one kind, a user's clients included.
-func (l *look) entities(kind string) []entity {
-	root := "/config/" + kind
+// entities are the znodes of these kinds, a user's clients included.
+func (l *look) entities(kinds ...string) []entity {
 	var out []entity
-	l.below(root, func(name string, z Znode) {
-		out = append(out, readEntity(kind, name, z))
-		if kind == "users" {
-			l.below(z.Path+"/clients", func(client string, z Znode) {
-				out = append(out, readEntity(kind, name+"/clients/"+client, z))
-			})
-		}
-	})
+	for _, kind := range kinds {
+		l.below("/config/"+kind, func(name string, z Znode) {
+			out = append(out, readEntity(kind, name, z))
+			if kind == "users" {
+				l.below(z.Path+"/clients", func(client string, z Znode) {
+					out = append(out, readEntity(kind, name+"/clients/"+client, z))
+				})
+			}
+		})
+	}
 	return out
 }
 
@@ -71,11 +72,9 @@ var unreadConfigs = row{Row{Code: "MIG241", Severity: Warn, Copy: true, BreaksRe
 // checkUnreadConfigs are znodes that Kafka takes for no settings. A user without
 // data is the usual parent of its clients.
 func checkUnreadConfigs(l *look) {
-	for _, kind := range configKinds() {
-		for _, e := range l.entities(kind) {
-			if e.fault != "" && (kind != "users" || !e.null) {
-				l.found(e.path, e.fault, restoreConfigs+" If no configs are intended, write an empty set. "+inShell(zkCommand{"set", e.path, `{"version":1,"config":{}}`}))
-			}
+	for _, e := range l.entities(configKinds()...) {
+		if e.fault != "" && (e.kind != "users" || !e.null) {
+			l.found(e.path, e.fault, restoreConfigs+" If no configs are intended, write an empty set. "+inShell(zkCommand{"set", e.path, `{"version":1,"config":{}}`}))
 		}
 	}
 }
@@ -85,11 +84,9 @@ var wrongConfigs = row{Row{Code: "MIG242", Severity: Block, Kind: gates.Safety, 
 	Reference: "Kafka 3.9 ConfigEntityZNode"}, checkWrongConfigs}
 
 func checkWrongConfigs(l *look) {
-	for _, kind := range configKinds() {
-		for _, e := range l.entities(kind) {
-			if len(e.wrong) > 0 {
-				l.found(e.path, "values that are not strings: "+some(e.wrong), noRestartYet+e.editRemedy(`Make every value a string: {"version":1,"config":{"key":"value"}}.`))
-			}
+	for _, e := range l.entities(configKinds()...) {
+		if len(e.wrong) > 0 {
+			l.found(e.path, "values that are not strings: "+some(e.wrong), noRestartYet+e.editRemedy(`Make every value a string: {"version":1,"config":{"key":"value"}}.`))
 		}
 	}
 }
@@ -148,17 +145,15 @@ var dynamicPlaceholders = row{Row{Code: "MIG239", Severity: Warn, Copy: true, Ti
 
 // checkDynamicPlaceholders are resolved on every node that reads them, controllers included.
 func checkDynamicPlaceholders(l *look) {
-	for _, kind := range []string{"brokers", "topics"} {
-		for _, e := range l.entities(kind) {
-			var keys []string
-			for _, key := range sortedKeys(e.values) {
-				if strings.Contains(e.values[key], "${") {
-					keys = append(keys, key)
-				}
+	for _, e := range l.entities("brokers", "topics") {
+		var keys []string
+		for _, key := range sortedKeys(e.values) {
+			if strings.Contains(e.values[key], "${") {
+				keys = append(keys, key)
 			}
-			if len(keys) > 0 {
-				l.found(e.path, "placeholders in "+some(keys), "Every node that reads these values needs the config provider with its JARs and files. Install it everywhere, or replace the placeholders with the values.")
-			}
+		}
+		if len(keys) > 0 {
+			l.found(e.path, "placeholders in "+some(keys), "Every node that reads these values needs the config provider with its JARs and files. Install it everywhere, or replace the placeholders with the values.")
 		}
 	}
 }
@@ -195,18 +190,16 @@ var passwordsWithoutSecret = row{Row{Code: "MIG237", Severity: Block, Kind: gate
 // checkPasswordsWithoutSecret: a controller without the secret copies the encoded
 // text as if it were the password.
 func checkPasswordsWithoutSecret(l *look) {
-	for _, kind := range []string{"brokers", "topics"} {
-		for _, e := range l.entities(kind) {
-			encoded, _ := e.passwords()
-			if len(encoded) == 0 {
-				continue
-			}
-			for _, f := range l.brokerFiles() {
-				if f.value(encoderSecret) == "" {
-					l.found(e.path, fmt.Sprintf("%s encrypted, but %s has no %s", some(encoded), f.at(encoderSecret), encoderSecret),
-						"Add the secret that was used to encrypt them to every broker's properties file; the controllers get it from there. "+
-							e.editRemedy("If the secret is lost and no broker uses these passwords, remove their keys instead."))
-				}
+	for _, e := range l.entities("brokers", "topics") {
+		encoded, _ := e.passwords()
+		if len(encoded) == 0 {
+			continue
+		}
+		for _, f := range l.brokerFiles() {
+			if f.value(encoderSecret) == "" {
+				l.found(e.path, fmt.Sprintf("%s encrypted, but %s has no %s", some(encoded), f.at(encoderSecret), encoderSecret),
+					"Add the secret that was used to encrypt them to every broker's properties file; the controllers get it from there. "+
+						e.editRemedy("If the secret is lost and no broker uses these passwords, remove their keys instead."))
 			}
 		}
 	}
@@ -222,11 +215,9 @@ func checkClearPasswords(l *look) {
 	if !secret {
 		return
 	}
-	for _, kind := range []string{"brokers", "topics"} {
-		for _, e := range l.entities(kind) {
-			if _, clear := e.passwords(); len(clear) > 0 {
-				l.found(e.path, "not encrypted, although the brokers set "+encoderSecret+": "+some(clear), "The broker ignores this value. To use it, set it again with kafka-configs.sh, which encrypts it. "+e.editRemedy("Otherwise, remove the key."))
-			}
+	for _, e := range l.entities("brokers", "topics") {
+		if _, clear := e.passwords(); len(clear) > 0 {
+			l.found(e.path, "not encrypted, although the brokers set "+encoderSecret+": "+some(clear), "The broker ignores this value. To use it, set it again with kafka-configs.sh, which encrypts it. "+e.editRemedy("Otherwise, remove the key."))
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -37,15 +38,7 @@ func (f propertiesFile) at(key string) string {
 // list is a comma separated value as Kafka's list type splits it.
 func (f propertiesFile) list(key string) []string { return items(f.value(key)) }
 
-func items(text string) []string {
-	var out []string
-	for item := range strings.SplitSeq(text, ",") {
-		if item = strings.TrimSpace(item); item != "" {
-			out = append(out, item)
-		}
-	}
-	return out
-}
+func items(text string) []string { return lists.Split(text, ",") }
 
 // brokerFiles are the brokers' files that could be read, in inventory order.
 // The others are behind MIG301: one cause, one code.
@@ -56,10 +49,7 @@ func (l *look) controllerFiles() []propertiesFile { return l.files(cluster.Contr
 
 func (l *look) files(role cluster.Role) []propertiesFile {
 	var out []propertiesFile
-	for _, n := range l.s.Migration.Nodes {
-		if n.Role != role {
-			continue
-		}
+	for _, n := range l.nodesOf(role) {
 		file, doc, err := readable(l.s.Snapshot.Files[n.ID], role)
 		switch {
 		case err != "":

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"migrator/internal/config"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 )
 
@@ -15,20 +14,13 @@ const readableFolders = "Allow migrator to run find in the broker's log director
 
 // eachBrokerFolder goes over what is odd in the folders of brokers, sorted.
 func (l *look) eachBrokerFolder(say bool, look func(config.Node, string, Folder)) {
-	for _, n := range l.s.Migration.Nodes {
-		if n.Role != cluster.Broker {
-			continue
-		}
-		m, looked := l.s.Machines[n.ID]
+	for _, n := range l.brokerNodes() {
+		m := l.s.Machines[n.ID]
 		if say && l.unreachable(n) {
 			continue
 		}
-		dirs := make([]string, 0, len(m.Folders))
-		for dir := range m.Folders {
-			dirs = append(dirs, dir)
-		}
-		slices.Sort(dirs)
-		if say && (!looked || len(dirs) == 0) {
+		dirs := sortedKeys(m.Folders)
+		if say && len(dirs) == 0 {
 			l.about(n).unsure("the log directories of "+n.Name()+" were not inspected", readableFolders)
 		}
 		for _, dir := range dirs {

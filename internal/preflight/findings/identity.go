@@ -70,10 +70,7 @@ var foldersWithoutMeta = row{Row{Code: foldersUnknown, Severity: Block, Kind: ga
 // has. Where it is missing the folder is new, or its disk is not mounted.
 func checkFoldersWithoutMeta(l *look) {
 	l.otherFolders()
-	for _, n := range l.s.Migration.Nodes {
-		if n.Role != cluster.Broker {
-			continue
-		}
+	for _, n := range l.brokerNodes() {
 		if !l.s.Snapshot.Meta[n.ID].Known() && l.unreachable(n) {
 			continue
 		}
@@ -185,10 +182,7 @@ const foldersUnknown = "MIG304"
 // eachFolder goes over the meta.properties of one role's folders; those that
 // could not be read are MIG304's to say.
 func (l *look) eachFolder(role cluster.Role, look func(config.Node, facts.MetaProperties)) {
-	for _, n := range l.s.Migration.Nodes {
-		if n.Role != role {
-			continue
-		}
+	for _, n := range l.nodesOf(role) {
 		dirs, ok := l.s.Snapshot.Meta[n.ID].Get()
 		if !ok {
 			l.behind(foldersUnknown)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"migrator/internal/config"
-	"migrator/internal/kafka/cluster"
 )
 
 // JAAS is a node's JAAS file by section, without its secrets.
@@ -36,9 +35,9 @@ const zooKeeperSection = "Client"
 
 // controllersHave reports whether every controller's JAAS file was read and has one of the sections.
 func (l *look) controllersHave(sections ...string) bool {
-	return !slices.ContainsFunc(l.s.Migration.Nodes, func(n config.Node) bool {
+	return !slices.ContainsFunc(l.controllerNodes(), func(n config.Node) bool {
 		_, ok := l.jaasLogin(n, sections...)
-		return n.Role == cluster.Controller && !ok
+		return !ok
 	})
 }
 

@@ -146,11 +146,7 @@ func checkOtherControllers(l *look) {
 func voters(nodes []cluster.Node) []string {
 	var out []string
 	for _, n := range nodes {
-		host := n.Host
-		if strings.Contains(host, ":") {
-			host = "[" + host + "]"
-		}
-		out = append(out, fmt.Sprintf("%d@%s:%d", n.ID, host, n.Port))
+		out = append(out, fmt.Sprintf("%d@%s", n.ID, configgen.HostPort(n)))
 	}
 	slices.Sort(out)
 	return out

@@ -74,12 +74,9 @@ var sharedFolders = row{Row{Code: "MIG354", Severity: Block, Kind: gates.Safety,
 
 // checkSharedFolders: format and the ways back empty or move a controller's folder.
 func checkSharedFolders(l *look) {
-	for _, n := range l.s.Migration.Nodes {
-		if n.Role != cluster.Controller {
-			continue
-		}
-		for _, b := range l.s.Migration.Nodes {
-			if b.Role != cluster.Broker || b.Host != n.Host {
+	for _, n := range l.controllerNodes() {
+		for _, b := range l.brokerNodes() {
+			if b.Host != n.Host {
 				continue
 			}
 			dirs, ok := l.s.Snapshot.Meta[b.ID].Get()

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 )
 
@@ -23,10 +22,7 @@ func checkTlsLimits(l *look) {
 	_, protocol, _ := interBroker(first)
 	prefix := "listener.name." + strings.ToLower(q.Name) + "."
 	for _, key := range []string{"ssl.enabled.protocols", "ssl.cipher.suites"} {
-		for _, n := range l.s.Migration.Nodes {
-			if n.Role != cluster.Controller {
-				continue
-			}
+		for _, n := range l.controllerNodes() {
 			here, said := setting(n, prefix+key)
 			if !said {
 				here, said = setting(n, key)

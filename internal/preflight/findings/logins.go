@@ -22,7 +22,7 @@ func (s *superUsers) login(caller config.Node, listener string) (principal strin
 // saslUser returns the user name that a node authenticates as on a listener, or the reason why it
 // cannot be determined. mapper is the node whose configs turn a login into a name.
 func (s *superUsers) saslUser(n, mapper config.Node, listener, mechanism string) (user, why string) {
-	if class, _ := s.f.on(mapper, listener, "principal.builder.class"); class != "" && !strings.HasPrefix(class, "org.apache.kafka.") {
+	if class, _ := s.f.on(mapper, listener, "principal.builder.class"); isThirdParty(class) {
 		return "", "principal.builder.class is " + class
 	}
 	jaas, isSet := s.f.on(n, listener, strings.ToLower(mechanism)+".sasl.jaas.config")

@@ -20,7 +20,7 @@ type mapping []mappingRule
 type mappingRule struct {
 	pattern     string // empty and asIs: the rule DEFAULT
 	replacement string
-	letters     byte // L or U: the name in lower or upper case
+	letters     string // L or U: the name in lower or upper case
 	asIs        bool
 }
 
@@ -65,7 +65,7 @@ func oneRule(text string) (rule mappingRule, after string, err error) {
 		return rule, "", fmt.Errorf("a slash is missing in %q", sanitize.Line(text))
 	}
 	if after != "" && (after[0] == 'L' || after[0] == 'U') {
-		rule.letters, after = after[0], after[1:]
+		rule.letters, after = after[:1], after[1:]
 	}
 	return rule, after, nil
 }
@@ -137,17 +137,7 @@ func (r mappingRule) apply(subject string) (name string, applies bool, err error
 			at += max(size, 1)
 		}
 	}
-	return r.inLetters(b.String()), true, nil
-}
-
-func (r mappingRule) inLetters(name string) string {
-	switch r.letters {
-	case 'L':
-		return strings.ToLower(name)
-	case 'U':
-		return strings.ToUpper(name)
-	}
-	return name
+	return withCase(b.String(), r.letters), true, nil
 }
 
 // find is the first match that begins at a byte or later, with its groups; the

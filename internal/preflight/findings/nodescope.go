@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
 )
 
 // nodeScope attributes items and gaps to nodes. A check must use it if it reads Survey.Machines or
@@ -42,4 +43,18 @@ func nodeNames(nodes []config.Node) string {
 		names[i] = n.Name()
 	}
 	return strings.Join(names, ", ")
+}
+
+func (l *look) brokerNodes() []config.Node { return l.nodesOf(cluster.Broker) }
+
+func (l *look) controllerNodes() []config.Node { return l.nodesOf(cluster.Controller) }
+
+func (l *look) nodesOf(role cluster.Role) []config.Node {
+	var out []config.Node
+	for _, n := range l.s.Migration.Nodes {
+		if n.Role == role {
+			out = append(out, n)
+		}
+	}
+	return out
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"migrator/internal/config"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
@@ -46,7 +45,7 @@ func bySASL(f propertiesFile, s *config.SASL, claims facts.Fact[map[string]strin
 		switch name = all[claim]; {
 		case !ok:
 			return "", "migrator's OAuth token: " + claims.Cause()
-		case handler != "" && !strings.HasPrefix(handler, "org.apache.kafka."):
+		case isThirdParty(handler):
 			return "", "the callback handler " + handler + " determines the name"
 		case name == "":
 			return "", "migrator's OAuth token has no claim " + claim
@@ -90,7 +89,7 @@ func byCertificate(f propertiesFile, subject facts.Fact[string], rules string) (
 
 // builderOf: somebody else's class gives names as it likes.
 func builderOf(f propertiesFile) string {
-	if class := f.value("principal.builder.class"); class != "" && !strings.HasPrefix(class, "org.apache.kafka.") {
+	if class := f.value("principal.builder.class"); isThirdParty(class) {
 		return "principal.builder.class is " + class
 	}
 	return ""
@@ -122,17 +121,14 @@ var noSuperUserOfControllers = row{Row{Code: "MIG336", Severity: Block, Kind: ga
 // fetch of the log, without which nothing can be proven.
 func checkNoSuperUserOfControllers(l *look) {
 	f := l.firstBroker()
-	if f.doc == nil || f.value(authorizerKey) == "" {
+	if f.authorizer() == "" {
 		return
 	}
 	us, why := l.usOfControllers(f)
 	if why != "" || us == "User:ANONYMOUS" && l.s.Migration.Quorum.Listener.Protocol == "PLAINTEXT" {
 		return // nodes have no other name there, and MIG325 says so
 	}
-	for _, n := range l.s.Migration.Nodes {
-		if n.Role != cluster.Controller {
-			continue
-		}
+	for _, n := range l.controllerNodes() {
 		users := l.superUsersOf(n, f)
 		if !strings.Contains(users, "${") && !slices.Contains(principals(users), us) {
 			all, complete := l.withNodes(append(principals(users), us), n)
@@ -149,10 +145,7 @@ func checkNoSuperUserOfControllers(l *look) {
 func (l *look) usOfControllers(f propertiesFile) (principal, why string) {
 	q := l.s.Migration.Quorum
 	own := func(key string) string {
-		for _, n := range l.s.Migration.Nodes {
-			if n.Role != cluster.Controller {
-				continue
-			}
+		for _, n := range l.controllerNodes() {
 			for _, k := range []string{"listener.name." + strings.ToLower(q.Listener.Name) + "." + key, key} {
 				if v, ok := setting(n, k); ok {
 					return v
@@ -176,7 +169,7 @@ var untoldPrincipal = row{Row{Code: "MIG338", Severity: Warn, Title: "migrator's
 // checkUntoldPrincipal: without our name nobody can say what it may do.
 func checkUntoldPrincipal(l *look) {
 	f := l.firstBroker()
-	if f.doc == nil || f.value(authorizerKey) == "" {
+	if f.authorizer() == "" {
 		return
 	}
 	how := Remedy("MIG338")

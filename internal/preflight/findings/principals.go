@@ -28,12 +28,12 @@ type superUsers struct {
 // one another nothing is said: they do it already.
 func (l *look) byCertificates() superUsers {
 	first := l.firstBroker()
-	if first.doc == nil || !stockAuthorizer(first) {
+	if !stockAuthorizer(first) {
 		return superUsers{}
 	}
 	s := superUsers{l: l, f: l.future()}
-	for _, n := range l.s.Migration.Nodes {
-		if n.Role == cluster.Controller && (l.s.Migration.Quorum.Listener.Protocol == "SSL" || l.quorumMechanism() == config.GSSAPI) {
+	for _, n := range l.controllerNodes() {
+		if l.s.Migration.Quorum.Listener.Protocol == "SSL" || l.quorumMechanism() == config.GSSAPI {
 			s.onController(n, first)
 		}
 	}
@@ -57,7 +57,7 @@ func (l *look) byCertificates() superUsers {
 }
 
 func stockAuthorizer(f propertiesFile) bool {
-	return slices.Contains([]string{aclAuthorizer, standardAuthorizer}, f.value(authorizerKey))
+	return slices.Contains([]string{aclAuthorizer, standardAuthorizer}, f.authorizer())
 }
 
 func (s *superUsers) onController(c config.Node, first propertiesFile) {
@@ -140,8 +140,8 @@ func (s *superUsers) onBroker(f propertiesFile, listener string, login bool, rul
 	if strings.Contains(users, "${") {
 		return
 	}
-	for _, caller := range s.l.s.Migration.Nodes {
-		if caller.Role != cluster.Controller || s.sharesOAuthClient(caller, f, listener) {
+	for _, caller := range s.l.controllerNodes() {
+		if s.sharesOAuthClient(caller, f, listener) {
 			continue
 		}
 		principal, ok, says := "", false, "%s connects to the brokers as %s"
@@ -163,7 +163,7 @@ func (s *superUsers) onBroker(f propertiesFile, listener string, login bool, rul
 // principal is the name by which one node knows another that calls its listener.
 // What a node shows there as a client is seen where it shows the same as a server.
 func (s *superUsers) principal(caller, called config.Node, listener string) (string, bool) {
-	if class, _ := s.f.on(called, listener, "principal.builder.class"); class != "" && !strings.HasPrefix(class, "org.apache.kafka.") {
+	if class, _ := s.f.on(called, listener, "principal.builder.class"); isThirdParty(class) {
 		return s.unsure("principal.builder.class is " + class)
 	}
 	subject, why := s.shownBy(caller, listener)

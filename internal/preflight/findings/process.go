@@ -169,20 +169,17 @@ func checkSmallHeaps(l *look) {
 	for _, p := range md.Partitions {
 		replicas += len(p.Replicas)
 	}
-	if !ok || replicas == 0 {
+	if !ok || replicas <= smallCluster {
 		return
 	}
-	for _, n := range l.s.Migration.Nodes {
-		if n.Role != cluster.Controller {
-			continue
-		}
+	for _, n := range l.controllerNodes() {
 		f := l.s.Machines[n.ID].HeapBytes
 		heap, known := f.Get()
 		wanted := ControllerHeap(replicas)
 		switch {
-		case known && replicas > smallCluster && heap < wanted:
+		case known && heap < wanted:
 			l.about(n).found(n.Name(), fmt.Sprintf("a heap of %d MiB for %d replicas", heap>>20, replicas), fmt.Sprintf("Give the controller at least %d MiB (KAFKA_HEAP_OPTS).", wanted>>20))
-		case !known && replicas > smallCluster && !l.unreachable(n):
+		case !known && !l.unreachable(n):
 			l.about(n).unsure("the heap of "+n.Name()+": "+f.Cause(), fmt.Sprintf("Make sure that it has at least %d MiB for %d replicas.", wanted>>20, replicas))
 		}
 	}
@@ -244,18 +241,15 @@ var missingLogs = row{Row{Code: "MIG364", Severity: Warn, Title: "A configured s
 
 func checkMissingLogs(l *look) {
 	l.missingFiles(cluster.Broker, "Specify the files that Kafka's log4j.properties writes (server.log and controller.log), or a command that follows the log.")
-	for _, n := range l.s.Migration.Nodes {
-		if how, ok := l.s.Machines[n.ID].LogEnds.Get(); ok && how != "" && n.Role == cluster.Broker {
+	for _, n := range l.brokerNodes() {
+		if how, ok := l.s.Machines[n.ID].LogEnds.Get(); ok && how != "" {
 			l.about(n).found(n.Name()+" logs", how, "The command must run without a password, start at the end of the log, and keep running. journalctl needs -f -n 0, and its user must be in the group systemd-journal.")
 		}
 	}
 }
 
 func (l *look) missingFiles(role cluster.Role, fix string) {
-	for _, n := range l.s.Migration.Nodes {
-		if n.Role != role {
-			continue
-		}
+	for _, n := range l.nodesOf(role) {
 		for _, f := range FilesNeeded(*l.s, n) {
 			there, ok := l.s.Machines[n.ID].Files[f.Path].Get()
 			switch {

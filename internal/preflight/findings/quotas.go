@@ -36,25 +36,23 @@ var brokenQuotas = row{Row{Code: "MIG251", Severity: Block, Kind: gates.Safety, 
 // checkBrokenQuotas: everything that is no credential is read as a number, and one
 // that is none throws; a key that Kafka does not know cannot be written back.
 func checkBrokenQuotas(l *look) {
-	for _, kind := range quotaKinds() {
-		for _, e := range l.entities(kind) {
-			fix := noRestartYet + e.editRemedy("kafka-configs.sh cannot change such a quota, so edit the znode: write a plain number in quotes, or remove the key.")
-			for _, key := range sortedKeys(e.values) {
-				if e.credential(key) {
-					continue
-				}
-				whole, known := quotaKeys(kind)[key]
-				number, err := kraftlog.ParseQuota(e.values[key])
-				switch {
-				case err != nil && slices.Contains(scramKeys(), key) || strings.HasPrefix(key, "SCRAM-"):
-					l.found(e.path, key+" is parsed as a quota but is not a number", fix)
-				case err != nil:
-					l.found(e.path, fmt.Sprintf("%s=%s is not a number", key, e.values[key]), fix)
-				case !known:
-					l.found(e.path, key+" is not a known quota", fix)
-				case whole && number != float64(int64(number)):
-					l.found(e.path, fmt.Sprintf("%s=%s is not an integer, so dual write could not write it to ZooKeeper", key, e.values[key]), fix)
-				}
+	for _, e := range l.entities(quotaKinds()...) {
+		fix := noRestartYet + e.editRemedy("kafka-configs.sh cannot change such a quota, so edit the znode: write a plain number in quotes, or remove the key.")
+		for _, key := range sortedKeys(e.values) {
+			if e.credential(key) {
+				continue
+			}
+			whole, known := quotaKeys(e.kind)[key]
+			number, err := kraftlog.ParseQuota(e.values[key])
+			switch {
+			case err != nil && slices.Contains(scramKeys(), key) || strings.HasPrefix(key, "SCRAM-"):
+				l.found(e.path, key+" is parsed as a quota but is not a number", fix)
+			case err != nil:
+				l.found(e.path, fmt.Sprintf("%s=%s is not a number", key, e.values[key]), fix)
+			case !known:
+				l.found(e.path, key+" is not a known quota", fix)
+			case whole && number != float64(int64(number)):
+				l.found(e.path, fmt.Sprintf("%s=%s is not an integer, so dual write could not write it to ZooKeeper", key, e.values[key]), fix)
 			}
 		}
 	}
@@ -75,12 +73,10 @@ var undecodableNames = row{Row{Code: "MIG252", Severity: Block, Kind: gates.Safe
 
 // checkUndecodableNames: names are form-encoded, and one that is not throws.
 func checkUndecodableNames(l *look) {
-	for _, kind := range quotaKinds() {
-		for _, e := range l.entities(kind) {
-			for _, part := range e.parts() {
-				if _, err := url.QueryUnescape(part); err != nil {
-					l.found(e.path, part+" is not a valid URL-encoded name", noRestartYet+renameEntity+deleteAll(e.path))
-				}
+	for _, e := range l.entities(quotaKinds()...) {
+		for _, part := range e.parts() {
+			if _, err := url.QueryUnescape(part); err != nil {
+				l.found(e.path, part+" is not a valid URL-encoded name", noRestartYet+renameEntity+deleteAll(e.path))
 			}
 		}
 	}
@@ -97,19 +93,17 @@ var oddNames = row{Row{Code: "MIG253", Severity: Warn, Copy: true, Title: "The n
 
 // checkOddNames are copied under another name than was meant, or written back to another znode.
 func checkOddNames(l *look) {
-	for _, kind := range []string{"clients", "users"} {
-		for _, e := range l.entities(kind) {
-			for _, part := range e.parts() {
-				name, err := url.QueryUnescape(part)
-				switch {
-				case part == defaultEntity || err != nil:
-				case sanitized(name) != part:
-					l.found(e.path, fmt.Sprintf("Kafka decodes it as %q and encodes that as %s, which creates a second znode", name, sanitized(name)), renameEntity+deleteAll(e.path))
-				case name == defaultEntity:
-					l.found(e.path, "the name resembles the default entity", "If you meant the default, set it with --entity-default, and remove this znode. "+deleteAll(e.path))
-				case name != strings.TrimSpace(name):
-					l.found(e.path, fmt.Sprintf("%q has leading or trailing spaces", name), "Continue only if the spaces are unintended. "+renameEntity+deleteAll(e.path))
-				}
+	for _, e := range l.entities("clients", "users") {
+		for _, part := range e.parts() {
+			name, err := url.QueryUnescape(part)
+			switch {
+			case part == defaultEntity || err != nil:
+			case sanitized(name) != part:
+				l.found(e.path, fmt.Sprintf("Kafka decodes it as %q and encodes that as %s, which creates a second znode", name, sanitized(name)), renameEntity+deleteAll(e.path))
+			case name == defaultEntity:
+				l.found(e.path, "the name resembles the default entity", "If you meant the default, set it with --entity-default, and remove this znode. "+deleteAll(e.path))
+			case name != strings.TrimSpace(name):
+				l.found(e.path, fmt.Sprintf("%q has leading or trailing spaces", name), "Continue only if the spaces are unintended. "+renameEntity+deleteAll(e.path))
 			}
 		}
 	}

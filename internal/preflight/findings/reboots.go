@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"migrator/internal/config"
-	"migrator/internal/kafka/cluster"
 )
 
 var brokersNotEnabled = row{Row{Code: "MIG391", Severity: Warn, Title: "A broker does not start at boot.",
@@ -104,14 +103,4 @@ func checkUnmanagedControllers(l *look) {
 		l.found(strings.Join(names, ", "), "commands.start refers to neither a systemd unit nor a container",
 			"Make sure that the controllers start at boot. migrator configures this automatically for [systemctl, start, UNIT] and [docker, start, CONTAINER].")
 	}
-}
-
-func (l *look) controllerNodes() []config.Node {
-	var out []config.Node
-	for _, n := range l.s.Migration.Nodes {
-		if n.Role == cluster.Controller {
-			out = append(out, n)
-		}
-	}
-	return out
 }

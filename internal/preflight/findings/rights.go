@@ -36,7 +36,7 @@ var missingRights = row{Row{Code: "MIG337", Severity: Block, Kind: gates.Availab
 // checkMissingRights judges the stored rules as AclAuthorizer and StandardAuthorizer do.
 func checkMissingRights(l *look) {
 	f := l.firstBroker()
-	if f.doc == nil || !slices.Contains([]string{aclAuthorizer, standardAuthorizer}, f.value(authorizerKey)) {
+	if !stockAuthorizer(f) {
 		return
 	}
 	// Without this, the remedy for missing credentials would be to grant ACLs to User:ANONYMOUS.

@@ -18,11 +18,6 @@ const protocolVersion = "inter.broker.protocol.version"
 
 const describable = "Check that the addresses in kafka.bootstrap are reachable. Only if Kafka denies the request, grant migrator's user DescribeConfigs on the cluster."
 
-// brokerNodes are the inventory's brokers.
-func (l *look) brokerNodes() []config.Node {
-	return slices.DeleteFunc(slices.Clone(l.s.Migration.Nodes), func(n config.Node) bool { return n.Role != cluster.Broker })
-}
-
 // running is what a broker says it runs with, by name; ok is false when it did not say.
 func (l *look) running(id int32) (map[string]facts.Setting, bool) {
 	list, ok := l.s.Effective[id].Get()
@@ -79,9 +74,6 @@ var differingVersions = row{Row{Code: "MIG271", Severity: Block, Kind: gates.Saf
 // migration mode registers with exactly its own.
 func checkDifferingVersions(l *look) {
 	all := l.protocolVersions()
-	if len(all) == 0 {
-		return
-	}
 	levels := map[string]int{}
 	for _, v := range all {
 		levels[v.name]++

@@ -7,7 +7,6 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/configgen"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 )
 
@@ -59,7 +58,7 @@ var principalBuilders = row{Row{Code: "MIG329", Severity: Warn, Title: "The brok
 // checkPrincipalBuilders: forwarded requests carry the principal in the builder's own form.
 func checkPrincipalBuilders(l *look) {
 	for _, f := range l.brokerFiles() {
-		if class := f.value("principal.builder.class"); class != "" && !strings.HasPrefix(class, "org.apache.kafka.") {
+		if class := f.value("principal.builder.class"); isThirdParty(class) {
 			l.found(f.at("principal.builder.class"), class, "Check that it implements KafkaPrincipalSerde, and install its JAR on the controllers. Then waive this finding with the answer as the reason.")
 		}
 	}
@@ -158,8 +157,8 @@ func (l *look) hasJAAS(f propertiesFile, name string) bool {
 	if slices.ContainsFunc(f.doc.Keys(), in) {
 		return true
 	}
-	for _, n := range l.s.Migration.Nodes {
-		if n.Role == cluster.Controller && !slices.ContainsFunc(n.Settings, func(s config.Setting) bool { return in(s.Key) }) {
+	for _, n := range l.controllerNodes() {
+		if !slices.ContainsFunc(n.Settings, func(s config.Setting) bool { return in(s.Key) }) {
 			return false
 		}
 	}
@@ -183,8 +182,8 @@ func checkKeylessControllers(l *look) {
 		return get("ssl.keystore.location") || get("ssl.keystore.key") || get(own+"ssl.keystore.location") || get(own+"ssl.keystore.key")
 	}
 	carried := strings.HasSuffix(protocol, "SSL") && has(func(key string) bool { return f.value(key) != "" }) // if it is withheld, MIG458 says so
-	for _, n := range l.s.Migration.Nodes {
-		if n.Role != cluster.Controller || carried || has(func(key string) bool { _, ok := setting(n, key); return ok }) || l.fileHas(n, has) {
+	for _, n := range l.controllerNodes() {
+		if carried || has(func(key string) bool { _, ok := setting(n, key); return ok }) || l.fileHas(n, has) {
 			continue
 		}
 		l.found(n.Name()+" settings in migrations.yaml", "the controller listener is "+q.Protocol+", but no keystore is configured", "Add ssl.keystore.location and the related configs to the controllers' `settings`.")

@@ -8,7 +8,6 @@ import (
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 )
 
@@ -143,7 +142,7 @@ func checkStopMissesNode(l *look) {
 		if sweep.ID != "" {
 			key, filter = "node.id", sweep.ID
 		}
-		if filter != "" && f.value(key) != filter && f.node.Role == cluster.Broker {
+		if filter != "" && f.value(key) != filter {
 			l.about(f.node).found(f.node.Name(), fmt.Sprintf("%s looks for %s=%s in the properties files of running nodes, but this broker's file does not have it", sweep.Script, key, filter),
 				"Set commands.stop in migrations.yaml to a command that stops this node in every mode, preferably [systemctl, stop, UNIT] for a unit without ExecStop.")
 		}

@@ -36,7 +36,6 @@ type state struct {
 
 // parsed is what several checks read of the tree, made once per judgement.
 type parsed struct {
-	done   bool
 	topics []topic
 	gaps   []Gap
 	behind string // the code that explains why there are none
@@ -46,9 +45,9 @@ type parsed struct {
 // copied and have a code of their own. What could not be read is noted.
 func (l *look) topics() []topic {
 	p := l.s.parsed
-	if p == nil || !p.done {
+	if p == nil {
 		reader := &look{s: l.s}
-		p = &parsed{done: true, topics: reader.readTopics()}
+		p = &parsed{topics: reader.readTopics()}
 		p.gaps, p.behind = reader.gaps, reader.cause
 		l.s.parsed = p
 	}

@@ -64,13 +64,11 @@ func checkOversizedValues(l *look) {
 	seen := func(what string, size int) string {
 		return fmt.Sprintf("%s has %d bytes, but the limit is %d", what, size, kraftlog.MaxStringBytes)
 	}
-	for _, kind := range []string{"topics", "brokers", "users", "clients"} {
-		for _, e := range l.entities(kind) {
-			for _, key := range sortedKeys(e.values) {
-				// kafka-configs.sh fails, because no broker can describe such a value.
-				if size, fits := kraftlog.LongestString(e.name, key, e.values[key]); !fits {
-					l.found(e.path, seen(sanitize.Line(key), size), e.editRemedy("Shorten or remove the value in the znode. A list of throttled replicas can be `*`, and is unused without a reassignment."))
-				}
+	for _, e := range l.entities("topics", "brokers", "users", "clients") {
+		for _, key := range sortedKeys(e.values) {
+			// kafka-configs.sh fails, because no broker can describe such a value.
+			if size, fits := kraftlog.LongestString(e.name, key, e.values[key]); !fits {
+				l.found(e.path, seen(sanitize.Line(key), size), e.editRemedy("Shorten or remove the value in the znode. A list of throttled replicas can be `*`, and is unused without a reassignment."))
 			}
 		}
 	}

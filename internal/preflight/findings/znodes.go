@@ -1,8 +1,10 @@
 package findings
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"unicode/utf8"
@@ -77,11 +79,4 @@ func some[T any](list []T) string {
 }
 
 // sortedKeys are a map's keys in order.
-func sortedKeys[K interface{ ~int32 | ~string }, V any](m map[K]V) []K {
-	out := make([]K, 0, len(m))
-	for k := range m {
-		out = append(out, k)
-	}
-	slices.Sort(out)
-	return out
-}
+func sortedKeys[K cmp.Ordered, V any](m map[K]V) []K { return slices.Sorted(maps.Keys(m)) }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"migrator/internal/base/panics"
-	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kafkaread"
@@ -97,8 +96,5 @@ func answer[T any](ctx context.Context, what string, b facts.MetadataBroker, ask
 	ctx, cancel := context.WithTimeout(ctx, askLimit)
 	defer cancel()
 	v, err := ask(ctx)
-	if err != nil {
-		return facts.Unknown[T](sanitize.Cause(err.Error()), source, begun)
-	}
-	return facts.Known(v, source, begun)
+	return factOf(v, source, begun, err)
 }

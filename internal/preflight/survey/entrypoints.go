@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"migrator/internal/base/panics"
-	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -133,9 +132,7 @@ func (e *entrypointSurvey) try(n config.Node, definition, source string, run fun
 	last, _ := stored.(triedEntrypoint)
 	if last.inputs != inputs || e.now.Sub(last.faults.Begun()) >= last.validFor() {
 		faults, err := run(clusterID, files)
-		if last = (triedEntrypoint{inputs, facts.Known(faults, source, e.now)}); err != nil {
-			last.faults = facts.Unknown[[]string](sanitize.Cause(err.Error()), source, e.now)
-		}
+		last = triedEntrypoint{inputs, factOf(faults, source, e.now, err)}
 		e.memory.entrypoints.Store(n.ID, last)
 	}
 	e.set(e.s.Entrypoints, n, last.faults)

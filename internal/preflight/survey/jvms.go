@@ -97,14 +97,7 @@ func (l looker) readIdentity(ctx context.Context, k *jvm) {
 	if len(k.node.LogDirs) == 0 {
 		return
 	}
-	file, err := l.machine.ReadFile(ctx, k.root()+path.Join(k.node.LogDirs[0], "meta.properties"))
-	if err != nil {
-		return
-	}
-	meta, err := configgen.Values(file)
-	if err != nil {
-		return
-	}
+	meta := l.readConfigs(ctx, k, path.Join(k.node.LogDirs[0], "meta.properties"))
 	k.clusterID = meta["cluster.id"]
 	if id := nodeIDIn(meta); id >= 0 {
 		k.id = id

@@ -160,10 +160,7 @@ func fact[T any](ctx context.Context, source string, ask func(context.Context) (
 	ctx, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
 	v, err := ask(ctx)
-	if err != nil {
-		return facts.Unknown[T](sanitize.Cause(err.Error()), source, begun)
-	}
-	return facts.Known(v, source, begun)
+	return factOf(v, source, begun, err)
 }
 
 // output runs a command that must exit 0, or 1 where that means "nothing".
@@ -245,3 +242,11 @@ func (l looker) folder(ctx context.Context, dir string) (f findings.Folder, err 
 }
 
 var errNoProcess = errors.New("no Kafka process with this properties file was found")
+
+// factOf returns the result of a read: its value, or unknown with the error as the cause.
+func factOf[T any](value T, source string, begun time.Time, err error) facts.Fact[T] {
+	if err != nil {
+		return facts.Unknown[T](sanitize.Cause(err.Error()), source, begun)
+	}
+	return facts.Known(value, source, begun)
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/observe"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/zkread"
@@ -14,8 +13,5 @@ func refusedWrites(ctx context.Context, zk *zkread.Reader, snap facts.Snapshot) 
 	const source = "no-op writes to ZooKeeper"
 	begun := time.Now()
 	writes, err := observe.DeniedWrites(ctx, zk, snap)
-	if err != nil {
-		return facts.Unknown[[]string](sanitize.Cause(err.Error()), source, begun)
-	}
-	return facts.Known(writes, source, begun)
+	return factOf(writes, source, begun, err)
 }

@@ -7,7 +7,6 @@ import (
 	"context"
 	"time"
 
-	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -74,10 +73,7 @@ func logins(ctx context.Context, m config.Migration, snap facts.Snapshot) (none 
 	ctx, cancel := context.WithTimeout(ctx, startcheck.LoginsLimit)
 	defer cancel()
 	checks, err := new(startcheck.LoginChecker).Check(ctx, m, snap)
-	if err != nil {
-		return facts.Unknown[map[int32]facts.LoginCheck](sanitize.Cause(err.Error()), "login check", begun)
-	}
-	return facts.Known(checks, "login check", begun)
+	return factOf(checks, "login check", begun, err)
 }
 
 // subject is whose certificate we show.
@@ -85,8 +81,5 @@ func subject(ctx context.Context, t *config.TLS) facts.Fact[string] {
 	const source = "migrator's client certificate"
 	begun := time.Now()
 	name, err := connect.Subject(ctx, t)
-	if err != nil {
-		return facts.Unknown[string](sanitize.Cause(err.Error()), source, begun)
-	}
-	return facts.Known(name, source, begun)
+	return factOf(name, source, begun, err)
 }

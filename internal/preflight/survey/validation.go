@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"migrator/internal/base/panics"
-	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -204,9 +203,6 @@ func (b *validationCache) validate(ctx context.Context, k validator, n config.No
 	if ctx.Err() != nil {
 		return facts.Unknown[string](ctx.Err().Error(), n.Name(), now) // not cached, so the next survey retries
 	}
-	r.rejection, r.at = facts.Known(rejection, n.Name(), now), now
-	if err != nil {
-		r.rejection = facts.Unknown[string](sanitize.Cause(err.Error()), n.Name(), now)
-	}
+	r.rejection, r.at = factOf(rejection, n.Name(), now, err), now
 	return r.rejection
 }
