@@ -126,7 +126,7 @@ func acceptsHTML(c echo.Context) bool {
 func (s *Server) problemPage(c echo.Context, p *problem) bool {
 	var out bytes.Buffer
 	text := p.Detail
-	if text == http.StatusText(http.StatusNotFound) {
+	if p.Code == "http" && p.Status == http.StatusNotFound { // from the router
 		text = "The dashboard has no page at this address."
 	}
 	err := s.page.Draw(&out, "problem", web.Problem{Frame: web.Frame{Title: "migrator: " + p.Title}, Text: text})

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -16,5 +17,14 @@ func TestUnknownRoute_NamesTheRelease(t *testing.T) {
 	}
 	if got := w.Header().Get("Migrator-Release"); got != release {
 		t.Errorf("Migrator-Release = %q, want %q", got, release)
+	}
+}
+
+func TestUnknownPage_DoesNotMentionTheCLI(t *testing.T) {
+	request, w := httptest.NewRequest(http.MethodGet, "http://localhost/absent", nil), httptest.NewRecorder()
+	request.Header.Set("Accept", "text/html")
+	newServer(t, waiting(), nil).Handler().ServeHTTP(w, request)
+	if w.Code != http.StatusNotFound || !strings.Contains(w.Body.String(), "The dashboard has no page at this address.") {
+		t.Errorf("HTTP %d: %s", w.Code, w.Body)
 	}
 }
