@@ -207,23 +207,15 @@ func (c *Client) Drill(ctx context.Context, name string, order Command) error {
 }
 
 // Audit compares ZooKeeper with the metadata log now.
-func (c *Client) Audit(ctx context.Context, name string) (gates.Audit, error) {
-	var out gates.Audit
-	answer, err := c.send(ctx, http.MethodPost, one(name)+"/audit", nil)
-	if err != nil {
-		return out, err
-	}
-	return out, c.decode(answer, &out)
+func (c *Client) Audit(ctx context.Context, name string) (out gates.Audit, err error) {
+	err = c.call(ctx, http.MethodPost, one(name)+"/audit", &out)
+	return out, err
 }
 
 // Snapshot has the service write an archive of its data directory.
-func (c *Client) Snapshot(ctx context.Context) (mirror.Snapshot, error) {
-	var out mirror.Snapshot
-	answer, err := c.send(ctx, http.MethodPost, "/api/v1/snapshot", nil)
-	if err != nil {
-		return out, err
-	}
-	return out, c.decode(answer, &out)
+func (c *Client) Snapshot(ctx context.Context) (out mirror.Snapshot, err error) {
+	err = c.call(ctx, http.MethodPost, "/api/v1/snapshot", &out)
+	return out, err
 }
 
 // Revert starts the way back whose digest is named; without one the refusal
@@ -256,7 +248,12 @@ func (c *Client) post(ctx context.Context, path string, command any) (*http.Resp
 }
 
 func (c *Client) get(ctx context.Context, path string, into any) error {
-	answer, err := c.send(ctx, http.MethodGet, path, nil)
+	return c.call(ctx, http.MethodGet, path, into)
+}
+
+// call sends a request without a body, and decodes the response.
+func (c *Client) call(ctx context.Context, method, path string, into any) error {
+	answer, err := c.send(ctx, method, path, nil)
 	if err != nil {
 		return err
 	}

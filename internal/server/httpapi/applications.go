@@ -11,10 +11,6 @@ type applications struct {
 }
 
 // applications is not part of the status, because a large cluster has thousands.
-func (s *Server) applications(c echo.Context) error {
-	m, _, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) applications(c echo.Context, m Machine, _ string) error {
 	return answer(c, applications{m.Status().Applications.List()})
 }

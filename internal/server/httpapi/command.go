@@ -62,12 +62,8 @@ type order struct {
 	page string // the page whose form this is
 }
 
-func (s *Server) command(verb orchestrate.Verb) echo.HandlerFunc {
-	return func(c echo.Context) error {
-		m, name, err := s.machine(c)
-		if err != nil {
-			return err
-		}
+func (s *Server) command(verb orchestrate.Verb) migrationHandler {
+	return func(c echo.Context, m Machine, name string) error {
 		o, err := readOrder(c)
 		if err != nil {
 			return err
@@ -185,13 +181,19 @@ func shows(s status.Status, verb orchestrate.Verb, o order) bool {
 	}
 }
 
-func (s *Server) machine(c echo.Context) (Machine, string, error) {
-	name := c.Param("name")
-	m, ok := s.service.Machine(name)
-	if !ok {
-		return nil, name, unknownName(name)
+// migrationHandler serves a route that has the name of a migration in its path.
+type migrationHandler func(c echo.Context, m Machine, name string) error
+
+// named looks up that migration, and rejects an unknown name.
+func (s *Server) named(next migrationHandler) echo.HandlerFunc {
+	return func(c echo.Context) error {
+		name := c.Param("name")
+		m, ok := s.service.Machine(name)
+		if !ok {
+			return unknownName(name)
+		}
+		return next(c, m, name)
 	}
-	return m, name, nil
 }
 
 func isForm(c echo.Context) bool {

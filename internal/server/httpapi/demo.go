@@ -26,22 +26,14 @@ const (
 	inspectionPath = "/demo/:name/inspection"
 )
 
-func (s *Server) injectFault(c echo.Context) error {
-	_, name, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) injectFault(c echo.Context, _ Machine, name string) error {
 	if err := s.opts.Simulator.Inject(name, c.FormValue("kind")); err != nil {
 		return &problem{Status: http.StatusUnprocessableEntity, Code: "no-fault", Exit: 3, Detail: "the fault was not injected: " + err.Error()}
 	}
 	return s.redirect(c, http.StatusSeeOther, "/?name="+url.QueryEscape(name))
 }
 
-func (s *Server) startSimulated(c echo.Context) error {
-	_, name, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) startSimulated(c echo.Context, _ Machine, name string) error {
 	o, err := readOrder(c)
 	if err != nil {
 		return err
@@ -55,10 +47,6 @@ func (s *Server) startSimulated(c echo.Context) error {
 	return c.NoContent(http.StatusNoContent)
 }
 
-func (s *Server) inspect(c echo.Context) error {
-	_, name, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) inspect(c echo.Context, _ Machine, name string) error {
 	return answer(c, s.opts.Simulator.Inspect(name))
 }

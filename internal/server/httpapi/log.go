@@ -31,11 +31,7 @@ type logTail struct {
 }
 
 // log serves the last lines of a node's server logs, with secrets redacted.
-func (s *Server) log(c echo.Context) error {
-	_, name, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) log(c echo.Context, _ Machine, name string) error {
 	id, err := strconv.ParseInt(c.Param("id"), 10, 32)
 	if err != nil {
 		return usage("%q is not a node ID", c.Param("id"))

@@ -84,9 +84,7 @@ func (s *Server) answerError(err error, c echo.Context) {
 	c.Response().Header().Del("Content-Type")
 	c.Response().Header().Del("Content-Disposition")
 	p := problemOf(err)
-	if p.Title == "" {
-		p.Title = http.StatusText(p.Status)
-	}
+	p.Title = http.StatusText(p.Status)
 	if p.Status >= http.StatusInternalServerError {
 		s.opts.Log.Warn("a request failed", "path", c.Request().URL.Path, "code", p.Code, "error", p.Detail)
 	}

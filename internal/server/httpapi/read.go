@@ -28,11 +28,7 @@ func (s *Server) statuses() []status.Status {
 
 func (s *Server) list(c echo.Context) error { return answer(c, list{s.statuses()}) }
 
-func (s *Server) show(c echo.Context) error {
-	m, _, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) show(c echo.Context, m Machine, _ string) error {
 	found := s.prints.json(m.Status())
 	if _, err := found.plain(); err != nil {
 		return err
@@ -56,11 +52,7 @@ type entries struct {
 	More    bool            `json:"more"` // there are entries behind these
 }
 
-func (s *Server) journal(c echo.Context) error {
-	_, name, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) journal(c echo.Context, _ Machine, name string) error {
 	after, err := number(c, "after")
 	if err != nil {
 		return err
@@ -96,19 +88,11 @@ func number(c echo.Context, name string) (uint64, error) {
 	return n, nil
 }
 
-func (s *Server) facts(c echo.Context) error {
-	m, _, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) facts(c echo.Context, m Machine, _ string) error {
 	return c.JSON(http.StatusOK, m.Facts())
 }
 
-func (s *Server) evidence(c echo.Context) error {
-	_, name, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) evidence(c echo.Context, _ Machine, name string) error {
 	h := c.Response().Header()
 	h.Set("Content-Type", "application/x-tar")
 	h.Set("Content-Disposition", fmt.Sprintf("attachment; filename=%q", "evidence-"+name+".tar"))
@@ -122,11 +106,7 @@ type planned struct {
 
 // file gives the planned file of an errand: whole, so that a person can put it
 // on the node. Only those that someone is asked to write now or next are given.
-func (s *Server) file(c echo.Context) error {
-	m, name, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) file(c echo.Context, m Machine, name string) error {
 	sha := c.Param("sha")
 	data, ok := m.PlannedFile(sha)
 	if !ok {

@@ -9,11 +9,7 @@ import (
 	"migrator/internal/history/report"
 )
 
-func (s *Server) reportFile(c echo.Context) error {
-	_, name, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) reportFile(c echo.Context, _ Machine, name string) error {
 	pack, err := s.service.Pack(name)
 	if err != nil {
 		return err

@@ -25,11 +25,7 @@ type revertResponse struct {
 	Why  string        `json:"why"`  // the reason if Plan is null
 }
 
-func (s *Server) revertPlan(c echo.Context) error {
-	m, _, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) revertPlan(c echo.Context, m Machine, _ string) error {
 	preview, err := s.previewRevert(c, m)
 	if err != nil {
 		return err

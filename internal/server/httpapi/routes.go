@@ -39,9 +39,9 @@ func (s *Server) routes() *echo.Echo {
 		e.POST(logoutPath, s.logout)
 	}
 	if s.opts.Simulator != nil {
-		e.POST(faultsPath, requireOperator(s.injectFault))
-		e.POST(startPath, requireOperator(s.startSimulated))
-		get(inspectionPath, s.inspect)
+		e.POST(faultsPath, requireOperator(s.named(s.injectFault)))
+		e.POST(startPath, requireOperator(s.named(s.startSimulated)))
+		get(inspectionPath, s.named(s.inspect))
 	}
 	get("/", s.orKRaftCluster(s.index))
 	get("/all", s.all)
@@ -79,19 +79,31 @@ func (s *Server) operations() []operation {
 	const all, one = "/api/v1/migrations", statusPath
 	out := []operation{
 		{http.MethodGet, all, "list all migrations", s.list, struct{}{}, list{}, "", "listMigrations", []int{304}},
-		{http.MethodGet, one, "get the status of a migration", s.show, nameParams{}, status.Status{}, "", "getMigration", []int{304}},
-		{http.MethodGet, one + "/wait", "wait until the migration reaches one of the given states, or until the timeout", s.wait, waitQuery{}, waited{}, "", "waitForMigration", []int{304, 400}},
-		{http.MethodGet, one + "/journal", "get the journal: what was done, and by whom", s.journal, part{}, entries{}, "", "getJournal", []int{304, 400}},
-		{http.MethodGet, one + "/facts", "get the latest complete observation of the cluster", s.facts, nameParams{}, map[string]any{}, "", "getFacts", nil},
-		{http.MethodGet, one + "/back", "preview a revert without starting it", s.revertPlan, revertQuery{}, revertResponse{}, "", "getRevertPlan", []int{304, 400}},
-		{http.MethodGet, one + "/series", "get the time series for the charts", s.series, nameParams{}, curves{}, "", "getSeries", []int{304}},
-		{http.MethodGet, one + "/applications", "list the watched consumer groups and topics", s.applications, nameParams{}, applications{}, "", "listApplications", []int{304}},
-		{http.MethodGet, one + "/nodes/:id/log", "get the latest lines of a node's server logs", s.log, logQuery{}, logTail{}, "", "getNodeLog", []int{304, 400, 422, 503}},
+		{http.MethodGet, one, "get the status of a migration",
+			s.named(s.show), nameParams{}, status.Status{}, "", "getMigration", []int{304}},
+		{http.MethodGet, one + "/wait", "wait until the migration reaches one of the given states, or until the timeout",
+			s.named(s.wait), waitQuery{}, waited{}, "", "waitForMigration", []int{304, 400}},
+		{http.MethodGet, one + "/journal", "get the journal: what was done, and by whom",
+			s.named(s.journal), part{}, entries{}, "", "getJournal", []int{304, 400}},
+		{http.MethodGet, one + "/facts", "get the latest complete observation of the cluster",
+			s.named(s.facts), nameParams{}, map[string]any{}, "", "getFacts", nil},
+		{http.MethodGet, one + "/back", "preview a revert without starting it",
+			s.named(s.revertPlan), revertQuery{}, revertResponse{}, "", "getRevertPlan", []int{304, 400}},
+		{http.MethodGet, one + "/series", "get the time series for the charts",
+			s.named(s.series), nameParams{}, curves{}, "", "getSeries", []int{304}},
+		{http.MethodGet, one + "/applications", "list the watched consumer groups and topics",
+			s.named(s.applications), nameParams{}, applications{}, "", "listApplications", []int{304}},
+		{http.MethodGet, one + "/nodes/:id/log", "get the latest lines of a node's server logs",
+			s.named(s.log), logQuery{}, logTail{}, "", "getNodeLog", []int{304, 400, 422, 503}},
 		{http.MethodGet, one + "/quorum", "check the controller quorum now, as `migrator quorum status` does", s.diagnose, nameParams{}, diagnosis.Result{}, "", "getQuorum", nil},
-		{http.MethodGet, one + "/report", "download the report as one HTML file", s.reportFile, nameParams{}, nil, "text/html", "getReport", nil},
-		{http.MethodGet, one + "/evidence", "download the evidence pack", s.evidence, nameParams{}, nil, "application/x-tar", "getEvidence", nil},
-		{http.MethodGet, one + "/files/:sha", "download a file for a pending manual action", requireOperator(s.file), planned{}, nil, "text/plain", "getPlannedFile", []int{422}},
-		{http.MethodPost, one + "/audit", "compare ZooKeeper with the KRaft metadata log now", requireOperator(s.audit), nameParams{}, gates.Audit{}, "", "audit", nil},
+		{http.MethodGet, one + "/report", "download the report as one HTML file",
+			s.named(s.reportFile), nameParams{}, nil, "text/html", "getReport", nil},
+		{http.MethodGet, one + "/evidence", "download the evidence pack",
+			s.named(s.evidence), nameParams{}, nil, "application/x-tar", "getEvidence", nil},
+		{http.MethodGet, one + "/files/:sha", "download a file for a pending manual action",
+			requireOperator(s.named(s.file)), planned{}, nil, "text/plain", "getPlannedFile", []int{422}},
+		{http.MethodPost, one + "/audit", "compare ZooKeeper with the KRaft metadata log now",
+			requireOperator(s.named(s.audit)), nameParams{}, gates.Audit{}, "", "audit", nil},
 		{http.MethodPost, "/api/v1/snapshot", "write a consistent archive of the data directory on the service's host", requireOperator(s.snapshot), struct{}{}, mirror.Snapshot{}, "", "takeSnapshot", []int{503}},
 		{http.MethodGet, eventsPath, "stream server-sent events", s.events, watched{}, nil, "text/event-stream", "streamEvents", []int{400, 404}},
 		{http.MethodGet, healthPath, "check the health of the service (not of the clusters)", s.health, struct{}{}, health{}, "", "getHealth", []int{503}},
@@ -101,7 +113,8 @@ func (s *Server) operations() []operation {
 		if approves(verb) {
 			also = append(also, http.StatusAccepted)
 		}
-		out = append(out, operation{http.MethodPost, one + "/" + string(verb), describeVerb(string(verb)), requireOperator(s.command(verb)), commandParams{}, status.Status{}, "", string(verb), also})
+		out = append(out, operation{http.MethodPost, one + "/" + string(verb), describeVerb(string(verb)),
+			requireOperator(s.named(s.command(verb))), commandParams{}, status.Status{}, "", string(verb), also})
 	}
 	return append(out, s.fleetOperations()...)
 }

@@ -12,11 +12,7 @@ type curves struct {
 	series.Curves
 }
 
-func (s *Server) series(c echo.Context) error {
-	m, name, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) series(c echo.Context, m Machine, name string) error {
 	return answer(c, curves{name, m.Series()})
 }
 

@@ -17,6 +17,7 @@ import (
 	"syscall"
 	"time"
 
+	"migrator/internal/base/atomicfile"
 	"migrator/internal/config"
 )
 
@@ -197,9 +198,5 @@ func (s *sessionStore) remove(key string) error {
 	if err := os.Remove(path); err != nil {
 		return err
 	}
-	dir, err := os.Open(s.dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return atomicfile.SyncDir(s.dir)
 }

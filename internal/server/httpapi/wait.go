@@ -29,11 +29,7 @@ type waited struct {
 
 // wait long-polls until the migration is in one of the requested states or is critical. It serves
 // scripts that can use neither the event stream nor the CLI.
-func (s *Server) wait(c echo.Context) error {
-	m, _, err := s.machine(c)
-	if err != nil {
-		return err
-	}
+func (s *Server) wait(c echo.Context, m Machine, _ string) error {
 	wanted, timeout, err := parseWaitQuery(c)
 	if err != nil {
 		return err

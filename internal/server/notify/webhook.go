@@ -69,9 +69,7 @@ func post(ctx context.Context, r config.Receiver, header http.Header, body []byt
 	if err != nil {
 		return "", errors.New("the receiver's address is not a valid URL") // the original error quotes the URL, which may be secret
 	}
-	for key, values := range header {
-		req.Header[key] = values
-	}
+	req.Header = header
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("User-Agent", "migrator")
 	// Messages are rare, so keep-alives are disabled.

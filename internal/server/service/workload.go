@@ -38,12 +38,7 @@ func (w *workload) Start(ctx context.Context) error {
 // Finish ends the production and reads every acknowledged record back. It may
 // be repeated: an error means that not everything could be read.
 func (w *workload) Finish(ctx context.Context) (canary.Verification, error) {
-	w.mu.Lock()
-	c := w.running
-	if c == nil {
-		c = w.ended
-	}
-	w.mu.Unlock()
+	c := w.newest()
 	if c == nil {
 		return canary.Verification{}, nil
 	}
