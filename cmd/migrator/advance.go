@@ -72,6 +72,11 @@ func advance(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) 
 	if err := sendConfirmed(cmd, c.Advance, name, f, "This plan cannot be undone."); err != nil {
 		return explain(cmd, c, name, err)
 	}
+	return reportApproval(cmd, c, name, f)
+}
+
+// reportApproval prints the status after an approval. With --wait, it first follows a plan that has all its approvals.
+func reportApproval(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) error {
 	now, err := c.Status(cmd.Context(), name)
 	if err != nil {
 		return err
@@ -121,7 +126,7 @@ func chooseDigest(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 	switch {
 	case s.Plan.Running:
 		return f.order, &answered{code: exitWaiting, text: "this plan is already running: " + s.Headline}
-	case !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()):
+	case !canPrompt(cmd):
 		return f.order, &answered{code: exitWaiting, text: fmt.Sprintf("not started: approve it with --digest %s%s", s.Plan.Digest, needsName(s))}
 	}
 	confirm, err := ask(cmd, s)

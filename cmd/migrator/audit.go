@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -32,11 +31,7 @@ compare yet.`,
 			if err != nil {
 				return err
 			}
-			if asJSON {
-				err = printJSON(cmd.OutOrStdout(), found)
-			} else {
-				err = printAudit(cmd.OutOrStdout(), name, found)
-			}
+			err = printResult(cmd.OutOrStdout(), asJSON, found, describeAudit(name, found))
 			if err == nil && !found.Agree {
 				err = &answered{code: exitRefused}
 			}
@@ -48,7 +43,7 @@ compare yet.`,
 	return cmd
 }
 
-func printAudit(w io.Writer, name string, a gates.Audit) error {
+func describeAudit(name string, a gates.Audit) string {
 	var b strings.Builder
 	if len(a.Compared) > 0 {
 		fmt.Fprintf(&b, "%s: compared %s\n", name, a.Counted())
@@ -65,5 +60,5 @@ func printAudit(w io.Writer, name string, a gates.Audit) error {
 	if !a.Agree {
 		fmt.Fprintf(&b, "  what to do: %s\n", a.ToDo)
 	}
-	return printText(w, b.String())
+	return b.String()
 }

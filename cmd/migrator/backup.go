@@ -92,7 +92,7 @@ func takeBackup(ctx context.Context, cmd *cobra.Command, args []string, f backup
 	}
 	doc := describeWhole(f.out, taken)
 	doc.Encrypted = true // only the holder of an identity can prove it
-	return showBackup(cmd, doc, f.asJSON)
+	return printResult(cmd.OutOrStdout(), f.asJSON, doc, describeBackup(doc))
 }
 
 func describeWhole(file string, s znodebackup.Summary) backupDoc {
@@ -145,14 +145,7 @@ func verifyBackup(ctx context.Context, cmd *cobra.Command, file, identity string
 	}
 	doc := describeWhole(file, s)
 	doc.Proven, doc.Encrypted = true, s.Encrypted
-	return showBackup(cmd, doc, asJSON)
-}
-
-func showBackup(cmd *cobra.Command, doc backupDoc, asJSON bool) error {
-	if asJSON {
-		return printJSON(cmd.OutOrStdout(), doc)
-	}
-	return printText(cmd.OutOrStdout(), describeBackup(doc))
+	return printResult(cmd.OutOrStdout(), asJSON, doc, describeBackup(doc))
 }
 
 func describeBackup(d backupDoc) string {

@@ -31,7 +31,12 @@ func sendConfirmed(cmd *cobra.Command, send func(context.Context, string, client
 }
 
 func (f advanceFlags) interactive(cmd *cobra.Command) bool {
-	return !f.json && isTerminal(cmd.InOrStdin()) && isTerminal(cmd.OutOrStdout())
+	return !f.json && canPrompt(cmd)
+}
+
+// canPrompt requires a terminal for the output too, so that the operator sees what is being confirmed.
+func canPrompt(cmd *cobra.Command) bool {
+	return isTerminal(cmd.InOrStdin()) && isTerminal(cmd.OutOrStdout())
 }
 
 // showForApproval prints the plan that needs approval. No prompt may follow JSON output, so it

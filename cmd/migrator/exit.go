@@ -83,9 +83,6 @@ func markRan(c *cobra.Command) {
 			return nil
 		}
 	}
-	for _, sub := range c.Commands() {
-		markRan(sub)
-	}
 }
 
 // exitCode is the only place that maps errors to exit codes.

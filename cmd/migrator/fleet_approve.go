@@ -120,7 +120,7 @@ func (a waveApproval) prompt(cmd *cobra.Command, review waves.Review, plans int,
 	if a.at != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), "scheduled for "+a.at+"; a plan that has not started an hour later loses its approval")
 	}
-	if asJSON || !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()) {
+	if asJSON || !canPrompt(cmd) {
 		return &answered{code: exitWaiting, text: "not started: to approve these plans, repeat this command with --digest " + review.Digest}
 	}
 	for _, name := range unconfirmed {

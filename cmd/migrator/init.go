@@ -231,34 +231,37 @@ func writeDraft(stdout io.Writer, out string, c draft.Cluster) error {
 	case err != nil:
 		return fmt.Errorf("write the configuration: %w", err)
 	}
-	_, err := fmt.Fprintf(stdout, "%s: %d brokers of cluster %s; %d values to fill in, %d suggestions to review (grep -E 'FILL IN|CHECK' %s)\n%s",
-		out, len(c.Brokers), sanitize.Lines(c.ID), strings.Count(text, ": "+draft.Mark), strings.Count(text, "# "+draft.Check), out, unseen(c))
-	if procedure, why := c.Procedure(); err == nil {
-		_, err = fmt.Fprintf(stdout, "procedure: %s (%s)\n", procedure, why)
-	}
-	if err == nil && len(c.Absent) > 0 {
-		_, err = fmt.Fprintln(stdout, "WARNING: "+c.Missing())
-	}
-	if err == nil && c.Quorum != nil {
-		_, err = fmt.Fprintln(stdout, c.Quorum.Notice())
-	}
-	if err == nil && c.WeakerQuorum() {
-		_, err = fmt.Fprintln(stdout, "WARNING: the brokers require TLS or SASL, but the proposed controller listener is PLAINTEXT, so anyone who can reach it can change the cluster's metadata. To secure it, see secured.md in the manual.")
-	}
-	if err == nil && c.UnencryptedQuorum() {
-		_, err = fmt.Fprintln(stdout, "WARNING: the brokers use TLS, but the proposed controller listener is SASL_PLAINTEXT, so metadata and passwords would be sent unencrypted. To use TLS there, see kubernetes.md in the manual.")
-	}
-	if err != nil {
+	if _, err := io.WriteString(stdout, describeDraft(out, text, c)); err != nil {
 		return err
 	}
 	if err := writeSetup(stdout, out, c); err != nil {
 		return err
 	}
-	if _, err := io.WriteString(stdout, storesAdvice(filepath.Dir(out), c.Pods)); err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(stdout, "Next, run: %s\n", cmdline.For(c.Name, "migrator preflight --config %v", out))
+	_, err := fmt.Fprintf(stdout, "%sNext, run: %s\n",
+		storesAdvice(filepath.Dir(out), c.Pods), cmdline.For(c.Name, "migrator preflight --config %v", out))
 	return err
+}
+
+// describeDraft summarizes the generated file, and lists the warnings about it.
+func describeDraft(out, text string, c draft.Cluster) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s: %d brokers of cluster %s; %d values to fill in, %d suggestions to review (grep -E 'FILL IN|CHECK' %s)\n%s",
+		out, len(c.Brokers), sanitize.Lines(c.ID), strings.Count(text, ": "+draft.Mark), strings.Count(text, "# "+draft.Check), out, unseen(c))
+	procedure, why := c.Procedure()
+	fmt.Fprintf(&b, "procedure: %s (%s)\n", procedure, why)
+	if len(c.Absent) > 0 {
+		fmt.Fprintln(&b, "WARNING: "+c.Missing())
+	}
+	if c.Quorum != nil {
+		fmt.Fprintln(&b, c.Quorum.Notice())
+	}
+	if c.WeakerQuorum() {
+		fmt.Fprintln(&b, "WARNING: the brokers require TLS or SASL, but the proposed controller listener is PLAINTEXT, so anyone who can reach it can change the cluster's metadata. To secure it, see secured.md in the manual.")
+	}
+	if c.UnencryptedQuorum() {
+		fmt.Fprintln(&b, "WARNING: the brokers use TLS, but the proposed controller listener is SASL_PLAINTEXT, so metadata and passwords would be sent unencrypted. To use TLS there, see kubernetes.md in the manual.")
+	}
+	return b.String()
 }
 
 // unseen says which brokers nobody saw run, each cause once, and what would help.

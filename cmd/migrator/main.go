@@ -62,7 +62,7 @@ Exit codes: 0 done; 1 failed; 2 usage or configuration error; 3 refused by a gat
 	addCommands(root)
 	configureHelp(root)
 	addAliases(root)
-	installArgChecks(root)
-	markRan(root)
+	eachCommand(root, installArgChecks)
+	eachCommand(root, markRan)
 	return root
 }

@@ -69,7 +69,7 @@ func reviewPlan(cmd *cobra.Command, name string, r *client.Refusal, asJSON bool)
 	if err := showForApproval(cmd, name, r, asJSON); err != nil {
 		return err
 	}
-	if !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()) {
+	if !canPrompt(cmd) {
 		return &answered{code: exitWaiting, text: "not started: approve it with --digest " + r.Plan.Digest}
 	}
 	return askFor(cmd, "yes", "Type yes to start it: ")

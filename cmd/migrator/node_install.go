@@ -96,7 +96,7 @@ func confirmInstall(cmd *cobra.Command, hosts []*hostsetup.Host, yes, replace bo
 		return &answered{code: exitRefused, text: "nothing was changed, because existing files or directories differ: compare them, and pass --replace to replace them"}
 	case yes || !anyStep(hostsetup.Pending, hostsetup.Differs):
 		return nil
-	case !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()):
+	case !canPrompt(cmd):
 		return &answered{code: exitWaiting, text: "nothing was changed: apply the changes with --yes"}
 	}
 	return askFor(cmd, "yes", "Apply these changes? Type yes: ")

@@ -103,7 +103,7 @@ func writeReason(b *strings.Builder, lead string, why *string) {
 // drillText tells what a failover cost. ZooKeeper's own is measured as a broker restarts.
 func drillText(d facts.Drill) string {
 	what := d.Kind + " drill on controller " + fmt.Sprint(d.Node)
-	if d.Baseline || d.Kind == "baseline" {
+	if d.Baseline {
 		what = "baseline failover in ZooKeeper mode"
 	} else if d.InLoad {
 		what += " in load"
@@ -192,4 +192,12 @@ func seconds(v float64) string {
 func printText(w io.Writer, text string) error {
 	_, err := io.WriteString(w, sanitize.Lines(text))
 	return err
+}
+
+// printResult prints doc as JSON with --json, and its text otherwise.
+func printResult(w io.Writer, asJSON bool, doc any, text string) error {
+	if asJSON {
+		return printJSON(w, doc)
+	}
+	return printText(w, text)
 }

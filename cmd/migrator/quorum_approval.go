@@ -20,7 +20,7 @@ func (r *repair) requireApproval(p recovery.Plan) (recovery.Plan, error) {
 		if err := r.printPlan(p); err != nil {
 			return p, err
 		}
-		if r.asJSON || !isTerminal(r.cmd.InOrStdin()) || !isTerminal(r.cmd.OutOrStdout()) {
+		if r.asJSON || !canPrompt(r.cmd) {
 			return p, &answered{code: exitWaiting, text: "not started. If every sentence is true, approve it with:\n  " + r.approvalCommand(p)}
 		}
 		fmt.Fprintln(r.cmd.ErrOrStderr(), "\nType each sentence only if it is true. Any other input cancels the plan.")

@@ -43,11 +43,7 @@ determined.`,
 			if err != nil {
 				return err
 			}
-			if asJSON {
-				err = printJSON(cmd.OutOrStdout(), doc)
-			} else {
-				err = printText(cmd.OutOrStdout(), doc.text())
-			}
+			err = printResult(cmd.OutOrStdout(), asJSON, doc, doc.text())
 			if err == nil && doc.Newest == "" {
 				return &answered{code: exitRefused}
 			}

@@ -54,10 +54,7 @@ grouped by their racks in migrations.yaml, or by host if they have no rack.`,
 					return err
 				}
 			}
-			if asJSON {
-				return printJSON(cmd.OutOrStdout(), doc)
-			}
-			return printText(cmd.OutOrStdout(), doc.text())
+			return printResult(cmd.OutOrStdout(), asJSON, doc, doc.text())
 		},
 	}
 	cmd.Flags().StringVar(&layout, "layout", "", "voters by rack or site: east=2,west=2,north=1, or 2-2-1")

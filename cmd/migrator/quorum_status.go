@@ -59,12 +59,8 @@ unreachable, or unknown.`,
 	return cmd
 }
 
-func (d healthDoc) show(w io.Writer, asJSON bool) (err error) {
-	if asJSON {
-		err = printJSON(w, d)
-	} else {
-		err = printText(w, d.text())
-	}
+func (d healthDoc) show(w io.Writer, asJSON bool) error {
+	err := printResult(w, asJSON, d, d.text())
 	if code := d.exitCode(); err == nil && code != 0 {
 		return &answered{code: code}
 	}

@@ -102,7 +102,7 @@ func restore(ctx context.Context, cmd *cobra.Command, args []string, f restoreFl
 		}
 		doc.Done = true
 	}
-	if err := printRestore(cmd, doc, f.asJSON); err != nil {
+	if err := printResult(cmd.OutOrStdout(), f.asJSON, doc, describeRestore(doc)); err != nil {
 		return err
 	}
 	switch {
@@ -198,13 +198,6 @@ func doRestore(ctx context.Context, cmd *cobra.Command, m config.Migration, doc 
 	defer meter.stop()
 	count := meter.counter("steps")
 	return z.Restore(ctx, epoch.ZnodeVersion, doc.Steps, func(n int) { count(n, len(doc.Steps)) })
-}
-
-func printRestore(cmd *cobra.Command, doc restoreDoc, asJSON bool) error {
-	if asJSON {
-		return printJSON(cmd.OutOrStdout(), doc)
-	}
-	return printText(cmd.OutOrStdout(), describeRestore(doc))
 }
 
 // describeRestore shows every write and counts what is left as it is, by reason.

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -48,7 +47,7 @@ until you approve a revert or run "migrator resume". To preview a revert without
 }
 
 func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) error {
-	if f.order.To != "load" && f.order.To != "initial" && f.order.To != "software" {
+	if !isRevertTarget(f.order.To) {
 		return usagef("--to must be load, initial or (during an upgrade) software, not %q", f.order.To)
 	}
 	f.order.Actor = whoAmI()
@@ -62,18 +61,7 @@ func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) e
 	if f.order, err = approveRevert(cmd, c, name, f); err != nil {
 		return err
 	}
-	now, err := c.Status(cmd.Context(), name)
-	if err != nil {
-		return err
-	}
-	if !f.wait || now.Approvals.Half(f.order.Digest) {
-		return errors.Join(sayResult(cmd, now, f.json), halfway(now, f.order.Digest))
-	}
-	last, err := follow(cmd, c, name)
-	if err != nil {
-		return err
-	}
-	return errors.Join(sayResult(cmd, last, f.json), endOf(last))
+	return reportApproval(cmd, c, name, f)
 }
 
 // chooseBack shows the way back; a person at a terminal may type the name.
@@ -85,7 +73,7 @@ func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refus
 	if err != nil {
 		return f.order, err
 	}
-	if !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()) {
+	if !canPrompt(cmd) {
 		return f.order, &answered{code: exitWaiting, text: fmt.Sprintf("not started: approve the revert with --to %s --digest %s --confirm %s", f.order.To, r.Plan.Digest, name)}
 	}
 	if err := askFor(cmd, name, "This is a revert. Type the migration's name to start it: "); err != nil {
@@ -100,3 +88,5 @@ func warnAboutRevert(cmd *cobra.Command, r status.Revert) {
 		fmt.Fprintln(cmd.ErrOrStderr(), "Revert: "+sanitize.Cause(summary.Revert(r)))
 	}
 }
+
+func isRevertTarget(to string) bool { return to == "load" || to == "initial" || to == "software" }

@@ -33,7 +33,7 @@ func (b *book) flags(cmd *cobra.Command) {
 
 func (b *book) check(phase string, asJSON bool) error {
 	switch {
-	case b.revert != "" && b.revert != "load" && b.revert != "initial" && b.revert != "software":
+	case b.revert != "" && !isRevertTarget(b.revert):
 		return usagef("--revert must be load, initial or (during an upgrade) software, not %q", b.revert)
 	case b.revert != "" && phase != "":
 		return usagef("--phase applies only to forward plans: specify either --phase or --revert")

@@ -17,9 +17,6 @@ import (
 func installArgChecks(c *cobra.Command) {
 	validate := c.Args
 	c.Args = func(cmd *cobra.Command, args []string) error { return checkArgs(cmd, args, validate) }
-	for _, sub := range c.Commands() {
-		installArgChecks(sub)
-	}
 }
 
 func checkArgs(cmd *cobra.Command, args []string, validate cobra.PositionalArgs) error {

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 
 	"migrator/internal/base/buildinfo"
@@ -16,11 +14,8 @@ func newVersionCommand() *cobra.Command {
 		Example: "  migrator version\n  migrator version --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if asJSON {
-				return printJSON(cmd.OutOrStdout(), buildinfo.Current())
-			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "migrator %s\n", buildinfo.Current())
-			return err
+			build := buildinfo.Current()
+			return printResult(cmd.OutOrStdout(), asJSON, build, "migrator "+build.String()+"\n")
 		},
 	}
 	jsonFlag(cmd, &asJSON)
