@@ -77,16 +77,11 @@ func (r *Report) planCases(i int, last bool) []junit.Case {
 	return cases
 }
 
-// ranIn goes by the time too: a plan can run twice with one digest.
-func ranIn(p evidence.Plan, st evidence.Step) bool {
-	return st.Digest == p.Digest && !st.Opened.Before(p.ApprovedAt) && (p.Ended == nil || !st.Opened.After(*p.Ended))
-}
-
 // stepOf finds the step among those opened while its plan ran. After a restoration, it is opened again.
 func stepOf(pack evidence.Pack, p evidence.Plan, id string) *evidence.Step {
 	for i := range slices.Backward(pack.Steps) {
 		st := &pack.Steps[i]
-		if st.ID == id && ranIn(p, *st) {
+		if st.ID == id && p.Ran(*st) {
 			return st
 		}
 	}

@@ -77,7 +77,7 @@ func (s *stage) labOptions(o Options, dir string) lab.Options {
 	if s.double == nil {
 		return out
 	}
-	if s.double.Partitions > manyPartitions {
+	if s.isLargeClone() {
 		out.Heap = "1g"
 	}
 	// Each partition maps two index files, which need not be large: nothing is in them.
@@ -107,7 +107,7 @@ func (s *stage) load(ctx context.Context, c *lab.Cluster, o Options) error {
 }
 
 func (s *stage) stepTimeout() string {
-	if s.double != nil && s.double.Partitions > manyPartitions {
+	if s.isLargeClone() {
 		return "10m"
 	}
 	return "2m"
@@ -115,7 +115,7 @@ func (s *stage) stepTimeout() string {
 
 // limit is when the rehearsal is given up; a large double restarts slowly.
 func (s *stage) limit() time.Duration {
-	if s.double != nil && s.double.Partitions > manyPartitions {
+	if s.isLargeClone() {
 		return 4 * runLimit
 	}
 	if s.cfg.Journey() {
@@ -123,3 +123,5 @@ func (s *stage) limit() time.Duration {
 	}
 	return runLimit
 }
+
+func (s *stage) isLargeClone() bool { return s.double != nil && s.double.Partitions > manyPartitions }

@@ -87,11 +87,9 @@ func soaked(p evidence.Pack) Promise {
 func drilled(p evidence.Pack) Promise {
 	passed := map[string]bool{}
 	why := map[string]string{}
-	for _, d := range p.Drill.Runs {
-		if d.Kind != baselineKind {
-			passed[d.Kind] = d.Passed
-			why[d.Kind] = d.Why
-		}
+	for _, d := range drillRuns(p) {
+		passed[d.Kind] = d.Passed
+		why[d.Kind] = d.Why
 	}
 	var good, bad []string
 	for _, st := range p.Steps {

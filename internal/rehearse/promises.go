@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/history/evidence"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -44,17 +45,12 @@ func Judge(s Seen) []Promise {
 // everyStart: after a way back the number of restarts depends on where it
 // began, so each start is looked for in the journal.
 func everyStart(s Seen) Promise {
-	want := map[int32]int{}
+	want := countDrills(s.Pack)
 	for _, st := range s.Pack.Steps {
 		for _, a := range st.Actions {
 			if a.Kind == plan.Start && a.Node != nil && len(a.Tries) > 0 {
 				want[*a.Node]++
 			}
-		}
-	}
-	for _, d := range s.Pack.Drill.Runs {
-		if d.Kind != baselineKind {
-			want[d.Node]++
 		}
 	}
 	for _, n := range s.Nodes {
@@ -170,12 +166,7 @@ func brokerStarts(s Seen) Promise {
 // controllerStarts: provisioned, rolled once without the flag, and brought back
 // after each drill that took it away.
 func controllerStarts(s Seen) Promise {
-	taken := map[int32]int{}
-	for _, d := range s.Pack.Drill.Runs {
-		if d.Kind != baselineKind {
-			taken[d.Node]++
-		}
-	}
+	taken := countDrills(s.Pack)
 	return everyNode(s, cluster.Controller, "each controller was restarted once, plus once for each of its drills", func(n Node) string {
 		if n.Starts == 2+taken[n.ID] {
 			return ""
@@ -187,14 +178,25 @@ func controllerStarts(s Seen) Promise {
 // baselineKind is how evidence names the ZooKeeper controller's own failover.
 const baselineKind = "baseline"
 
+// drillRuns leaves out the baseline, which only measures the ZooKeeper-mode controller.
+func drillRuns(p evidence.Pack) []facts.Drill {
+	return slices.DeleteFunc(slices.Clone(p.Drill.Runs), func(d facts.Drill) bool { return d.Kind == baselineKind })
+}
+
+// countDrills returns how often the drills have stopped each controller.
+func countDrills(p evidence.Pack) map[int32]int {
+	stops := map[int32]int{}
+	for _, d := range drillRuns(p) {
+		stops[d.Node]++
+	}
+	return stops
+}
+
 func drills(s Seen) Promise {
 	p := Promise{Text: "a clean and a crash failover drill passed"}
 	passed := map[string]bool{}
 	var said []string
-	for _, d := range s.Pack.Drill.Runs {
-		if d.Kind == baselineKind {
-			continue
-		}
+	for _, d := range drillRuns(s.Pack) {
 		passed[d.Kind] = d.Passed
 		word := "passed"
 		if !d.Passed {

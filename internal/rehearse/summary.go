@@ -53,10 +53,7 @@ func verdict(broken []Promise) string {
 	if len(broken) == 0 {
 		return "All checks passed"
 	}
-	if len(broken) == 1 {
-		return "1 check FAILED"
-	}
-	return fmt.Sprintf("%d checks FAILED", len(broken))
+	return humanize.Count(len(broken), "check", "checks") + " FAILED"
 }
 
 // times is a line for each plan and one for each step that takes time.
@@ -73,7 +70,7 @@ func times(b *strings.Builder, s Seen) {
 		}
 		fmt.Fprintf(b, "  %-46s %6s\n", name, between(pl.ApprovedAt, pl.Ended))
 		for _, st := range p.Steps {
-			if !ranIn(pl, st) {
+			if !pl.Ran(st) {
 				continue
 			}
 			fmt.Fprintf(b, "    %-44s %6s%s\n", s.stepName(st), between(st.Opened, st.Done), parts(st))
@@ -196,12 +193,9 @@ func millis(ms *int64) string {
 
 // records joins what our own client and the service's canary felt.
 func records(b *strings.Builder, s Seen) {
-	all := record.Records{Acked: s.Witness.Acked, ReadBack: s.Witness.ReadBack, Lost: s.Witness.Lost}
+	witnessed := &record.Records{Acked: s.Witness.Acked, ReadBack: s.Witness.ReadBack, Lost: s.Witness.Lost}
 	verified := verification(s.Pack)
-	if verified != nil {
-		all.Acked, all.ReadBack, all.Lost = all.Acked+verified.Acked, all.ReadBack+verified.ReadBack, all.Lost+verified.Lost
-	}
-	fmt.Fprintf(b, "Records: %s", all)
+	fmt.Fprintf(b, "Records: %s", *added(witnessed, verified))
 	if verified == nil {
 		b.WriteString(" (excluding the canary's, which were not verified)")
 	}

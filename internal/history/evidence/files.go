@@ -52,7 +52,7 @@ func Files(p Pack, entries []journal.Entry, fetch func(sha string) ([]byte, erro
 		return nil, err
 	}
 	out := slices.Concat([]File{{"README.txt", []byte(readme)}}, docs, []File{{"journal.jsonl", lines}})
-	properties, err := propertiesFiles(entries, fetch)
+	properties, err := propertiesFiles(p.Files, fetch)
 	if err != nil {
 		return nil, err
 	}
@@ -72,11 +72,7 @@ func journalLines(entries []journal.Entry) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-func propertiesFiles(entries []journal.Entry, fetch func(string) ([]byte, error)) ([]File, error) {
-	list, err := writes(entries)
-	if err != nil {
-		return nil, err
-	}
+func propertiesFiles(list []FileSums, fetch func(string) ([]byte, error)) ([]File, error) {
 	var out []File
 	for _, t := range list {
 		base := fmt.Sprintf("files/%d-%s", t.Node, path.Base(strings.ReplaceAll(t.Path, `\`, "/")))

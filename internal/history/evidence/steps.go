@@ -107,3 +107,10 @@ func (b *builder) noteExits(before record.State, body record.Body) {
 		}
 	}
 }
+
+// Ran reports whether the step was opened under this approval. It also compares the times, because a plan
+// can run twice with one digest.
+func (p Plan) Ran(s Step) bool {
+	afterEnd := p.Ended != nil && s.Opened.After(*p.Ended)
+	return s.Digest == p.Digest && !s.Opened.Before(p.ApprovedAt) && !afterEnd
+}

@@ -92,10 +92,7 @@ func lastPlan(p evidence.Pack) evidence.Plan {
 
 // stepsOf returns the steps that were opened under the i-th plan.
 func stepsOf(p evidence.Pack, i int) []evidence.Step {
-	plan := p.Plans[i]
-	return slices.DeleteFunc(slices.Clone(p.Steps), func(s evidence.Step) bool {
-		return s.Digest != plan.Digest || s.Opened.Before(plan.ApprovedAt) || plan.Ended != nil && s.Opened.After(*plan.Ended)
-	})
+	return slices.DeleteFunc(slices.Clone(p.Steps), func(s evidence.Step) bool { return !p.Plans[i].Ran(s) })
 }
 
 // gateCheck reports what the journal has recorded of a gate in a plan of the last attempt.

@@ -193,10 +193,7 @@ func (t *builder) addNotice(e record.Event) {
 // addBlocked marks the open step as failed, or adds a separate event if no step is open.
 func (t *builder) addBlocked(e record.Event) {
 	b := e.Body.Blocked
-	reason := b.Why
-	if reason == "" {
-		reason = b.What
-	}
+	reason := cmp.Or(b.Why, b.What)
 	if b.Headline != "" {
 		reason = strings.TrimSpace(b.Headline + " " + humanize.Sentence(b.Why))
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -27,12 +28,14 @@ func (c *Cluster) ZooKeeperConnect() string {
 	return strings.Join(c.addresses(zookeeperKind), ",") + c.options.Chroot
 }
 
+func (c *Cluster) membersOf(k kind) []member {
+	return slices.DeleteFunc(slices.Clone(c.members), func(m member) bool { return m.Kind != k })
+}
+
 func (c *Cluster) addresses(k kind) []string {
 	var list []string
-	for _, m := range c.members {
-		if m.Kind == k {
-			list = append(list, host+":"+strconv.Itoa(m.port))
-		}
+	for _, m := range c.membersOf(k) {
+		list = append(list, host+":"+strconv.Itoa(m.port))
 	}
 	return list
 }
@@ -45,10 +48,8 @@ func (c *Cluster) ControllerIDs() []int32 { return c.ids(controllerKind) }
 
 func (c *Cluster) ids(k kind) []int32 {
 	var list []int32
-	for _, m := range c.members {
-		if m.Kind == k {
-			list = append(list, m.id)
-		}
+	for _, m := range c.membersOf(k) {
+		list = append(list, m.id)
 	}
 	return list
 }
@@ -56,10 +57,8 @@ func (c *Cluster) ids(k kind) []int32 {
 // ZooKeeperNames is the names of the ZooKeeper servers: zk1 and on.
 func (c *Cluster) ZooKeeperNames() []string {
 	var list []string
-	for _, m := range c.members {
-		if m.Kind == zookeeperKind {
-			list = append(list, m.Name)
-		}
+	for _, m := range c.membersOf(zookeeperKind) {
+		list = append(list, m.Name)
 	}
 	return list
 }

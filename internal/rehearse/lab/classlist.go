@@ -53,10 +53,8 @@ func runWorkload(ctx context.Context, o Options, workload Workload) (err error) 
 	}
 	// A killed process leaves an incomplete list, and a broker needs the others to shut down.
 	for _, k := range []kind{brokerKind, controllerKind, zookeeperKind} {
-		for _, m := range c.members {
-			if m.Kind == k {
-				err = errors.Join(err, c.Stop(ctx, m.Name))
-			}
+		for _, m := range c.membersOf(k) {
+			err = errors.Join(err, c.Stop(ctx, m.Name))
 		}
 	}
 	return err

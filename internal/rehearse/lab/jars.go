@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"errors"
@@ -44,9 +45,7 @@ func jarsHome(root, version string) string { return filepath.Join(root, "kafka-"
 // working directory is in, else in the user's cache. The error is ErrNoJars when
 // there are none.
 func FindJars(version string) (Jars, error) {
-	if version == "" {
-		version = DefaultVersion
-	}
+	version = cmp.Or(version, DefaultVersion)
 	root, err := jarsRoot()
 	if err != nil {
 		return Jars{}, err
@@ -68,9 +67,7 @@ func EnsureJars(ctx context.Context, version string, stderr io.Writer) (Jars, er
 	if !errors.Is(err, ErrNoJars) {
 		return found, err
 	}
-	if version == "" {
-		version = DefaultVersion
-	}
+	version = cmp.Or(version, DefaultVersion)
 	root, err := jarsRoot()
 	if err != nil {
 		return Jars{}, err
@@ -82,16 +79,7 @@ func EnsureJars(ctx context.Context, version string, stderr io.Writer) (Jars, er
 }
 
 func runJarsScript(ctx context.Context, version, home string, stderr io.Writer) error {
-	script, err := os.CreateTemp("", "jars-*.sh")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(script.Name())
-	_, err = script.Write(jarsScript)
-	if err := errors.Join(err, script.Close()); err != nil {
-		return fmt.Errorf("write %s: %w", script.Name(), err)
-	}
-	cmd := exec.CommandContext(ctx, "sh", script.Name(), version, home)
+	cmd := exec.CommandContext(ctx, "sh", "-c", string(jarsScript), "jars.sh", version, home)
 	cmd.Stdout, cmd.Stderr = stderr, stderr
 	return cmd.Run()
 }

@@ -160,3 +160,14 @@ func TestPortsAreNobodyElses(t *testing.T) {
 	}
 	_ = lock.Close()
 }
+
+func TestRunJarsScript_PassesItsArgumentsAndReportsAFailure(t *testing.T) {
+	embedded := jarsScript
+	t.Cleanup(func() { jarsScript = embedded })
+	jarsScript = []byte(`echo "$1|$2"; exit 1`)
+	var output strings.Builder
+	err := runJarsScript(t.Context(), "3.9.2", "/a directory", &output)
+	if err == nil || output.String() != "3.9.2|/a directory\n" {
+		t.Errorf("error %v, output %q", err, output.String())
+	}
+}

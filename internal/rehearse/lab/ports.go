@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"syscall"
 )
 
@@ -116,12 +115,8 @@ func ephemeralStart() int {
 	if err != nil {
 		return ephemeralFrom
 	}
-	fields := strings.Fields(string(text))
-	if len(fields) != 2 {
-		return ephemeralFrom
-	}
-	start, err := strconv.Atoi(fields[0])
-	if err != nil {
+	var start int
+	if _, err := fmt.Sscan(string(text), &start); err != nil {
 		return ephemeralFrom
 	}
 	return min(start, ephemeralFrom)

@@ -116,9 +116,7 @@ func (s *supervisor) killAll() error {
 	defer cancel()
 	var errs []error
 	for _, p := range s.processes {
-		if err := p.end(ctx, syscall.SIGKILL); err != nil {
-			errs = append(errs, err)
-		}
+		errs = append(errs, p.end(ctx, syscall.SIGKILL))
 	}
 	return errors.Join(errs...)
 }

@@ -83,18 +83,12 @@ func (c *Cluster) writeFiles(m member, peers [][2]int) error {
 
 // startAll starts every node of a kind at once and waits for all of them.
 func (c *Cluster) startAll(ctx context.Context, k kind) error {
-	for _, m := range c.members {
-		if m.Kind != k {
-			continue
-		}
+	for _, m := range c.membersOf(k) {
 		if err := c.Start(ctx, m.Name); err != nil {
 			return err
 		}
 	}
-	for _, m := range c.members {
-		if m.Kind != k {
-			continue
-		}
+	for _, m := range c.membersOf(k) {
 		if err := c.ready(ctx, m); err != nil {
 			return err
 		}

@@ -93,12 +93,8 @@ func (c *Cluster) MigrationsYAML(o YAMLOptions) string {
 func (c *Cluster) writeQuorum(b *strings.Builder, o YAMLOptions) {
 	fmt.Fprintf(b, "    quorum:\n      mode: %s\n", cmp.Or(o.QuorumMode, "static"))
 	writeLines(b, o.Quorum)
-	for _, m := range c.members {
-		if m.Kind == controllerKind { // each has a port of its own below
-			fmt.Fprintf(b, "      listener: {name: CONTROLLER, protocol: %s, port: %d}\n", cmp.Or(o.ControllerProtocol, "PLAINTEXT"), m.port)
-			return
-		}
-	}
+	port := c.membersOf(controllerKind)[0].port // each has a port of its own below
+	fmt.Fprintf(b, "      listener: {name: CONTROLLER, protocol: %s, port: %d}\n", cmp.Or(o.ControllerProtocol, "PLAINTEXT"), port)
 }
 
 func (c *Cluster) writeDefaults(b *strings.Builder, properties string) {
@@ -181,16 +177,12 @@ func (c *Cluster) writeRetire(b *strings.Builder, o YAMLOptions) {
 
 func (c *Cluster) writeNodes(b *strings.Builder) {
 	b.WriteString("    brokers:\n")
-	for _, m := range c.members {
-		if m.Kind == brokerKind {
-			fmt.Fprintf(b, "      - {id: %d, host: %s, rack: %q}\n", m.id, host, m.rack)
-		}
+	for _, m := range c.membersOf(brokerKind) {
+		fmt.Fprintf(b, "      - {id: %d, host: %s, rack: %q}\n", m.id, host, m.rack)
 	}
 	b.WriteString("    controllers:\n")
-	for _, m := range c.members {
-		if m.Kind == controllerKind {
-			fmt.Fprintf(b, "      - {id: %d, host: %s, port: %d, rack: %q}\n", m.id, host, m.port, m.rack)
-		}
+	for _, m := range c.membersOf(controllerKind) {
+		fmt.Fprintf(b, "      - {id: %d, host: %s, port: %d, rack: %q}\n", m.id, host, m.port, m.rack)
 	}
 }
 
