@@ -38,6 +38,16 @@ func (s Stamp) Check() error {
 		ErrNewer, sanitize.Line(s.Release), s.Format, OwnStamp().Release, Format)
 }
 
+// Stamp returns the last writer of the journal, whose format no entry exceeds.
+func (s *Store) Stamp() (stamp Stamp, err error) {
+	err = s.db.View(func(tx *bbolt.Tx) error { stamp = readStamp(tx.Bucket(bucketMeta)); return nil })
+	return stamp, err
+}
+
+func readStamp(meta *bbolt.Bucket) Stamp {
+	return Stamp{int(binary.BigEndian.Uint32(meta.Get(keyFormat))), string(meta.Get(keyRelease))}
+}
+
 // write is part of each transaction that adds an entry, so merely opening a journal never changes it.
 func (s Stamp) write(meta *bbolt.Bucket) error {
 	format := binary.BigEndian.AppendUint32(nil, uint32(s.Format))

@@ -1,12 +1,9 @@
 package journal
 
 import (
-	"encoding/binary"
 	"errors"
 	"strings"
 	"testing"
-
-	"go.etcd.io/bbolt"
 )
 
 // writtenBy returns a data directory whose last entry has the given writer.
@@ -32,12 +29,9 @@ func TestOpen_NamesTheReleaseOfANewerFormat(t *testing.T) {
 // Releases up to 1.2.0 refuse a file whose format is above 1.
 func TestAppend_RaisesTheFormatOfAnOlderJournal(t *testing.T) {
 	s := mustOpen(t, writtenBy(t, Stamp{Format: 1}))
-	stored := func() (format uint32) {
-		_ = s.db.View(func(tx *bbolt.Tx) error { // a failure leaves 0
-			format = binary.BigEndian.Uint32(tx.Bucket(bucketMeta).Get(keyFormat))
-			return nil
-		})
-		return format
+	stored := func() int {
+		stamp, _ := s.Stamp() // a failure leaves 0
+		return stamp.Format
 	}
 	if got := stored(); got != 1 {
 		t.Errorf("opening has changed the format to %d", got)

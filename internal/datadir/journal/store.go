@@ -211,11 +211,10 @@ func (s *Store) load(path string) error {
 		if meta == nil || migrations == nil {
 			return fmt.Errorf("%w: the file is not a journal", ErrDamaged)
 		}
-		format := meta.Get(keyFormat)
-		if len(format) != 4 || len(meta.Get(keyStoreID)) == 0 {
+		if len(meta.Get(keyFormat)) != 4 || len(meta.Get(keyStoreID)) == 0 {
 			return fmt.Errorf("%w: the file is not a journal", ErrDamaged)
 		}
-		if err := (Stamp{int(binary.BigEndian.Uint32(format)), string(meta.Get(keyRelease))}).Check(); err != nil {
+		if err := readStamp(meta).Check(); err != nil {
 			return err
 		}
 		s.id = string(meta.Get(keyStoreID))

@@ -1,8 +1,10 @@
 package mirror
 
 import (
+	"archive/zip"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -33,11 +35,27 @@ func TestStandby_NamesTheReleaseOfANewerMirror(t *testing.T) {
 	}
 }
 
-// A standby up to 1.2.0 refuses any format but 1.
-func TestWriter_RaisesTheFormatOfAnOlderMirror(t *testing.T) {
+func TestWriter_LeavesANewerMirrorAlone(t *testing.T) {
 	a := serve(t, t.TempDir(), t.TempDir())
-	a.stamp(t, 1)
-	serve(t, a.Mirror, a.Data).current(t)
+	a.stamp(t, journal.Format+1)
+	w := &Writer{dir: a.Mirror, data: a.Data, store: must(journal.Open(a.Data, anyKind))(t)}
+	if err := errors.Join(w.sync(), w.store.Close()); !errors.Is(err, journal.ErrNewer) {
+		t.Errorf("error %v", err)
+	}
+}
+
+// Releases up to 1.2.0 refuse any format but 1. If one can still serve the journal, its standby must work too.
+func TestWriter_RaisesTheFormatWithTheFirstNewEntry(t *testing.T) {
+	fixtures := must(zip.OpenReader("../../server/service/testdata/datadirs-9467a68b.zip"))(t)
+	data := t.TempDir()
+	check(t, errors.Join(os.CopyFS(data, must(fs.Sub(fixtures, "scheduled"))(t)), fixtures.Close()))
+	a := serve(t, t.TempDir(), data)
+	a.current(t)
+	if m := must(readManifest(a.Mirror))(t); m.Format != 1 {
+		t.Errorf("before an entry, the manifest is %+v", m)
+	}
+	a.add(t, "new")
+	a.current(t)
 	if m := must(readManifest(a.Mirror))(t); m.Stamp != journal.OwnStamp() {
 		t.Errorf("the manifest is %+v", m)
 	}

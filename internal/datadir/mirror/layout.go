@@ -65,13 +65,20 @@ func readManifest(dir string) (m manifest, err error) {
 	return m, m.Check()
 }
 
-// writeManifest precedes the store's entries, so that a standby of an earlier release refuses them.
-// It writes nothing if the mirror has this format already.
+// writeManifest gives the mirror the format of the journal, so that a release opens both or neither.
+// It precedes the entries of that format, and never replaces the manifest of a newer release.
 func writeManifest(dir string, store *journal.Store) error {
-	if m, _ := readManifest(dir); m.Format == journal.Format && m.Store == store.ID() {
+	stamp, err := store.Stamp()
+	if err != nil {
+		return err
+	}
+	switch m, err := readManifest(dir); {
+	case errors.Is(err, journal.ErrNewer):
+		return err
+	case m.Format == stamp.Format && m.Store == store.ID():
 		return nil
 	}
-	text, _ := json.Marshal(manifest{journal.OwnStamp(), store.ID()}) // numbers and strings always marshal
+	text, _ := json.Marshal(manifest{stamp, store.ID()}) // numbers and strings always marshal
 	return atomicfile.Write(filepath.Join(dir, "mirror.json"), text, fileMode)
 }
 

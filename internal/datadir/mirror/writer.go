@@ -171,13 +171,13 @@ func (w *Writer) sync() error {
 		if w.ends, err = g.prefixOf(w.store); err != nil {
 			return err
 		}
-		if err := writeManifest(w.dir, w.store); err != nil {
-			return err
-		}
 	}
-	// A blob is stored before the entry that names it, so the heads are read first.
+	// An entry is stored after its blob and with its format, so the heads are read first.
 	heads, err := w.store.Heads()
 	if err != nil {
+		return err
+	}
+	if err := writeManifest(w.dir, w.store); err != nil {
 		return err
 	}
 	if writes := w.store.Blobs().Writes(); reread || writes != w.blobWrites {
