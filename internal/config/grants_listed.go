@@ -84,7 +84,7 @@ func listedUsers(path string) []User {
 		return users
 	}
 	for _, entry := range splitBefore(listEntry, data) {
-		one, _ := usersIn([]byte(entry))
+		one, _ := usersIn([]byte(strings.ToValidUTF8(entry, "?"))) // a comment in another encoding revokes nobody
 		users = append(users, one...)
 	}
 	return users

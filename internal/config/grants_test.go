@@ -30,6 +30,7 @@ func TestListedGrants_RevokeDespiteOtherErrors(t *testing.T) {
 		"higher roles":         {edit(service, "operator", "approver"), ann + edit(bob, "operator", "approver") + edit(ann, "ann", "eve"), ""},
 		"unreadable secret":    {edit(service, "m,", "m, client_secret: {file: DIR/absent},"), ann, "the token of bob"},
 		"commented out":        {service, "#" + ann + bob, "the token of ann"},
+		"Latin-1 comment":      {service, ann + "# M\xfcller has left\n", "the token of bob"},
 		"rotated":              {service, edit(ann, "ja6", "xx6") + bob, "the token of ann"},
 		"rotated by appending": {service, ann + bob + edit(ann, "ja6", "xx6"), "the token of ann"},
 		"lower role":           {service, edit(ann, "approver", "viewer") + bob, "the role approver of the token of ann"},

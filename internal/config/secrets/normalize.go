@@ -34,6 +34,7 @@ func typed(text string) (string, error) {
 
 // Warnings reports secrets that appear to include extra text, such as quotes or spaces. Extra text
 // makes authentication fail, but it may be part of the real secret, so the value is used unchanged.
+// It also reports those in an unsupported encoding.
 func Warnings(f config.File) []config.Problem {
 	var out []config.Problem
 	for _, s := range f.Secrets {
@@ -41,14 +42,16 @@ func Warnings(f config.File) []config.Problem {
 			continue // the value comes from a parser or a command
 		}
 		text, err := read(context.Background(), s.From)
-		if err != nil {
-			continue // reported when the secret is used, possibly on another host
-		}
-		if extra := describeExtraText(text); extra != "" {
-			warning := s.At
+		warning := s.At
+		switch extra := describeExtraText(text); {
+		case errors.As(err, new(*textfile.EncodingError)):
+			warning.Message = fmt.Sprintf("the secret in %s cannot be used: %v", s.From, err)
+		case err != nil, extra == "": // any other error is reported when the secret is used, possibly on another host
+			continue
+		default:
 			warning.Message = fmt.Sprintf("the secret in %s: %s, which is treated as part of the secret. If that is unintended, store only the secret there", s.From, extra)
-			out = append(out, warning)
 		}
+		out = append(out, warning)
 	}
 	return out
 }

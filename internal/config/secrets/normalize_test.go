@@ -108,3 +108,10 @@ func TestFill_RejectsMultilineSecret(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestWarnings_ReportAnUnsupportedEncoding(t *testing.T) {
+	warnings := secrets.Warnings(config.File{Secrets: []config.PlacedSecret{{From: writeSecretFile(t, "hush\xe4")}}})
+	if len(warnings) != 1 || !strings.Contains(warnings[0].Message, "UTF-8") || strings.Contains(warnings[0].Message, "hush") {
+		t.Errorf("got %v", warnings)
+	}
+}
