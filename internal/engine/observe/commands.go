@@ -218,7 +218,6 @@ func restore(l *nodeLog, text string) (restored, error) {
 	case l.byCommand():
 		return restored{lost: "migrations.yaml specified log files when the step started"}, nil
 	default:
-		from, err := parseCursors(text, l.node.Logs.Files)
-		return restored{from: from}, err
+		return parseCursors(text, l.node.Logs.Files)
 	}
 }

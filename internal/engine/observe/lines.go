@@ -64,18 +64,17 @@ func (h *heard) lines(now time.Time) facts.Lines {
 	return l
 }
 
-// parseCursors understands a journalled cursor. Every log file of the node must
-// be in it: one without a place would be read from its beginning, and lines of
-// years ago would count as said after the mark.
-func parseCursors(text string, files []string) ([]noderead.FileCursor, error) {
+// parseCursors resumes from a journaled position. A file without one would be read from its
+// beginning, and old lines would count as new, so the node's lines are then lost for this step.
+func parseCursors(text string, files []string) (restored, error) {
 	var cursors []noderead.FileCursor
 	if err := json.Unmarshal([]byte(text), &cursors); err != nil {
-		return nil, fmt.Errorf("read the saved log position: %w", err)
+		return restored{}, fmt.Errorf("read the saved log position: %w", err)
 	}
 	for _, file := range files {
 		if !slices.ContainsFunc(cursors, func(c noderead.FileCursor) bool { return c.Path == file }) {
-			return nil, fmt.Errorf("no log position is saved for %s", file)
+			return restored{lost: "migrations.yaml did not list " + file + " when the step started"}, nil
 		}
 	}
-	return cursors, nil
+	return restored{from: cursors}, nil
 }

@@ -198,7 +198,17 @@ func TestLogsThatCannotBeRead(t *testing.T) {
 		}
 		closed(t, o)
 	})
-	for _, broken := range []string{"{", "[]", `[{"path":"/var/log/other.log"}]`} {
+	t.Run("a changed path loses the step's lines, and is no damage", func(t *testing.T) {
+		o := newObserver(threeAndThree(), Deps{}, healthy())
+		if err := o.RestoreLogs(map[int32]string{1: `[{"path":"/var/log/other.log"}]`}); err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := linesOf(t, o, 1).Get(); !got.Unsupported || !strings.Contains(got.Why, logFile) {
+			t.Errorf("%+v", got)
+		}
+		closed(t, o)
+	})
+	for _, broken := range []string{"{", "7"} {
 		t.Run("the cursor "+broken+" restores nothing", func(t *testing.T) {
 			o := newObserver(threeAndThree(), Deps{}, healthy())
 			good := `[{"path":"` + logFile + `","cursor":{"device":1,"inode":2,"offset":3}}]`

@@ -107,7 +107,7 @@ func (x *runner) restoreMarks() error {
 		if _, current := run.Baseline.Cursors[n.ID]; !recorded || current {
 			continue
 		}
-		// The open step does not need this log, and its files may have been renamed since.
+		// The open step does not need this log.
 		if err := x.deps.Observer.RestoreLogs(map[int32]string{n.ID: cursor}); err != nil {
 			x.deps.Log.Warn("a node's server log is not followed until the next step records its position", "cluster", x.cfg.Name, "node", n.ID, "error", err.Error())
 		}
