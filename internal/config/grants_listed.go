@@ -28,6 +28,7 @@ var (
 	serviceKey  = regexp.MustCompile(`^["']?service["']?\s*:`)
 	usersKey    = regexp.MustCompile(`(?m)^(?:[^#\n]*[ \t{,"'])?users\b`)
 	listEntry   = regexp.MustCompile(`(?m)^[ \t]*-\s`)
+	commentLine = regexp.MustCompile(`(?m)^[ \t]*#.*`)
 )
 
 // listedServices finds the service sections. If an error may hide the key users, its previous
@@ -84,7 +85,7 @@ func listedUsers(path string) []User {
 		return users
 	}
 	for _, entry := range splitBefore(listEntry, data) {
-		one, _ := usersIn([]byte(strings.ToValidUTF8(entry, "?"))) // a comment in another encoding revokes nobody
+		one, _ := usersIn(commentLine.ReplaceAll([]byte(entry), nil)) // a comment in another encoding revokes nobody
 		users = append(users, one...)
 	}
 	return users
