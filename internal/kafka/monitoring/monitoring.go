@@ -6,9 +6,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"net"
 	"slices"
-	"strconv"
 	"strings"
 
 	"migrator/internal/base/cmdline"
@@ -109,7 +107,11 @@ func (r *Report) addController(n cluster.Node, seen facts.NodeMetrics, required 
 }
 
 func target(n cluster.Node, e facts.MetricsEndpoint) string {
-	address := net.JoinHostPort(strings.Trim(cmp.Or(e.Address, n.Host), "[]"), strconv.Itoa(e.Port))
+	host := cmp.Or(e.Address, n.Host)
+	if strings.Contains(host, ":") {
+		host = "[" + strings.Trim(host, "[]") + "]"
+	}
+	address := fmt.Sprintf("%s:%d", host, e.Port)
 	if loopback := strings.HasPrefix(e.Address, "127.") || e.Address == "::1"; loopback {
 		return address + " on " + n.Host
 	}
