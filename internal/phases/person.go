@@ -267,7 +267,8 @@ func (w watcher) differs(file facts.File, known bool) string {
 	if keys := differentKeys(planned, text); len(keys) > 0 {
 		return "the copy of its properties file differs from the planned file: " + strings.Join(keys, "; ")
 	}
-	return "the copy of its properties file has the planned configs, but " + otherBytes(planned, file.Content) + ": copy the file that `migrator node file` downloads instead of pasting its text"
+	return "the copy of its properties file has the planned configs, but " + otherBytes(planned, file.Content) +
+		": copy the file that " + cmdline.For(w.s.Run.Plan.Name, "migrator node file").Code() + " downloads instead of pasting its text"
 }
 
 // otherBytes says what an editor or a copy made of the planned file. Every later plan
