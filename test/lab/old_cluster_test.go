@@ -193,6 +193,8 @@ func TestOldCluster_APlanOfAnEarlierReleaseIsOfferedAgain(t *testing.T) {
 	if offered.Plan.Name != catalog.Software {
 		t.Fatalf("the remaining steps are not offered: %s", offered.Headline)
 	}
-	tr.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval && s.Plan.Name != catalog.Software })
+	tr.drive(5*time.Minute, func(s status.Status) bool {
+		return s.RunStatus == status.NeedsApproval && s.Plan.Name != catalog.Software
+	})
 	tr.lostNoRecord()
 }

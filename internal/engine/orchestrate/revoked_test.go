@@ -46,7 +46,6 @@ func TestRevocation_EndsUnusedApprovals(t *testing.T) {
 			{"deleted", first, func() { list(bob) }, "ann"},
 			{"lower role", first, func() { list(config.User{Name: "ann", Role: config.Operator, Hash: "a"}) }, "ann"},
 			{"rotated during a restart", first, func() { restartWith(approver("ann", "new"), bob) }, "ann"},
-			{"journaled without a grant", func() { s.must(s.tryAs("ann", now)) }, func() { list(bob) }, "ann"},
 			{"first approver of a schedule", both, func() { list(bob) }, "ann"},
 			{"second approver of a schedule", both, func() { restartWith(ann) }, "bob"},
 		} {
@@ -61,6 +60,8 @@ func TestRevocation_EndsUnusedApprovals(t *testing.T) {
 			}
 		}
 		_ = requireRefusal(t, as(bob, now), "role")
+		list(ann, bob)
+		_ = requireRefusal(t, s.tryAs("ann", now), "role") // it has no grant
 
 		// The end of a pending revert must not release the finalize that it holds.
 		list(ann, bob, carol)
