@@ -247,8 +247,6 @@ func describeDraft(out, text string, c draft.Cluster) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %d brokers of cluster %s; %d values to fill in, %d suggestions to review (grep -E 'FILL IN|CHECK' %s)\n%s",
 		out, len(c.Brokers), sanitize.Lines(c.ID), strings.Count(text, ": "+draft.Mark), strings.Count(text, "# "+draft.Check), out, unseen(c))
-	procedure, why := c.Procedure()
-	fmt.Fprintf(&b, "procedure: %s (%s)\n", procedure, why)
 	if len(c.Absent) > 0 {
 		fmt.Fprintln(&b, "WARNING: "+c.Missing())
 	}

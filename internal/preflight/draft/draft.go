@@ -92,7 +92,7 @@ func YAML(c Cluster) string {
 		line("      client_properties: %s the brokers require TLS or SASL; such as /etc/kafka/client.properties", Mark)
 	}
 	quorum(line, c)
-	c.procedure(line)
+	c.drill(line)
 	c.roll(line)
 	if c.Pods != nil {
 		c.podNodes(line)

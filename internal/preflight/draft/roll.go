@@ -1,16 +1,10 @@
 package draft
 
-import "migrator/internal/config"
-
 // roll proposes adaptive batches where they at least halve a rolling restart. A StatefulSet may
 // allow only one stopped pod, so it keeps the default.
 func (c Cluster) roll(line func(string, ...any)) {
 	if c.Pods != nil || c.AdaptiveBatches == 0 || 2*c.AdaptiveBatches > len(c.Brokers) {
-		if procedure, _ := c.Procedure(); procedure == config.Documented {
-			line("    roll: {batch: node}")
-		} else {
-			line("    roll: {batch: node, leaders: after-batch}")
-		}
+		line("    roll: {batch: node, leaders: after-batch}")
 		return
 	}
 	line("    roll: {batch: adaptive}  # %s about %d batches instead of %d; use node to restart one broker at a time", Check, c.AdaptiveBatches, len(c.Brokers))

@@ -67,7 +67,7 @@ func Discover(ctx context.Context, z config.ZooKeeper, k config.Kafka) (draft.Cl
 		c.Notes = append(c.Notes, "cannot check for partitions on stopped brokers: "+topicsErr.Error())
 	} else {
 		c.AdaptiveBatches = adaptiveBatches(c.Brokers, topics)
-		c.Estimates = estimate(ctx, zk, topics)
+		c.Estimates = estimate(ctx, zk)
 		c.ControllerHeap = findings.ControllerHeap(countReplicas(topics))
 	}
 	addAbsent(&c, absent(c.Brokers, topics))
