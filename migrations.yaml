@@ -116,8 +116,8 @@ migrations:                      # one entry per cluster
       - {phase: load, duration: 0s}
       - {phase: dual-write, duration: 72h}
 
-    # documented performs only the steps of Kafka's guide, and asks before repairs. tuned adds
-    # measures that protect the clients of large clusters.
+    # tuned adds measures that protect clients and their records. documented performs only the
+    # steps of Kafka's guide, and asks before repairs.
     procedure: tuned
 
     # Controller failovers, in load, dual-write or [load, dual-write]. Metadata writes must

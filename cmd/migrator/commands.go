@@ -23,7 +23,7 @@ func addCommands(root *cobra.Command) {
 			newFleetStatusCommand(), newFleetReadinessCommand(), newFleetCalendarCommand(), newFleetReviewCommand(), newFleetApproveCommand(), newFleetPauseCommand(), newFleetResumeCommand(), newFleetWithdrawCommand()),
 		newSubject("node", "install the controllers; read a node's logs; add, replace or remove a broker",
 			append(newMemberCommands(), newInstallCommand(), newDeclareLostCommand(),
-				newLogCommand(), newFileCommand(), newDeliverCommand(), newPodCommand())...),
+				newLogCommand(), newFileCommand(), newDeliverCommand(), newPodCommand(), newRemoveLimitCommand())...),
 		newSubject("gate", "list the gates, or override one", newGateListCommand(), newOverrideCommand()),
 		newQuorumCommand(),
 		newSubject("service", "manage the service's users, notifications, snapshots and standby",

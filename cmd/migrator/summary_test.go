@@ -94,7 +94,9 @@ func TestSummary_IsTheSameEverywhereAndOnTheScreenAtThePrompt(t *testing.T) {
 			w.approveUntil(func(s status.Status) bool { return s.Plan == nil || s.Plan.Name != offered.Name })
 		}
 	})
-	for name, want := range map[string]string{"dual-write": "Soak for 3 min. How long About 3 min", "hybrid": "acks=1 can lose records", "revert": "acks=1 can lose records", "finalize": "POLICY_VIOLATION"} {
+	for name, want := range map[string]string{
+		"dual-write": "Soak for 3 min. How long About 3 min", "hybrid": "Where acks=1 may be used", "finalize": "POLICY_VIOLATION",
+	} {
 		if screens := atPrompt(t, plans[name]); len(screens) != 1 || !strings.Contains(screens[0], want) {
 			t.Errorf("%s: want %q in %q", name, want, screens)
 		}
@@ -104,7 +106,7 @@ func TestSummary_IsTheSameEverywhereAndOnTheScreenAtThePrompt(t *testing.T) {
 		if last := screens[len(screens)-1]; !strings.Contains(last, p.Summary.Title+" What happens") || !strings.HasSuffix(last, p.Digest) {
 			t.Errorf("%s: the screen at the prompt is %q", name, last)
 		}
-		if risksAcksOne := name == "hybrid" || name == "revert"; risksAcksOne != strings.Contains(strings.Join(screens, ""), "acks=1") {
+		if (name == "hybrid") != strings.Contains(strings.Join(screens, ""), "acks=1") {
 			t.Errorf("%s: %q", name, screens)
 		}
 	}

@@ -174,7 +174,7 @@ func KeySections() []KeySection {
 			{"roll.warm_up", "time", "none", "How long a batch runs in the ISR before it gets its leaders back. A revert does not wait.", "2m"},
 			{"roll.on_exit", "`restore`, `block`", "`restore`", "What happens if a node exits after a change that can be undone. `restore` starts it with its previous file and Kafka version, and then blocks the plan. `block` leaves it stopped.", "block"},
 			{"roll.restart_time", "time", "a guess of 10 s", "The time from a broker's stop until it has rejoined the ISR. Estimates and change windows use it until migrator has measured a restart.", "4m"},
-			{"procedure", "`documented`, `tuned`", "`tuned`", "`documented` performs only the steps of Kafka's guide, and asks before each kind of repair. `tuned` adds [measures that protect clients](changes.md).", "documented"},
+			{"procedure", "`documented`, `tuned`", "`tuned`", "`documented` performs only the steps of Kafka's guide, and asks before each kind of repair. `tuned` adds [measures that protect clients and their records](changes.md).", "documented"},
 			{"route", "`documented`, `express`", "`documented`", "With `software`: `documented` uses separate rolling restarts for 3.9 and for its protocol version. `express` installs 3.9 during the rolling restart into migration mode.", "express"},
 			{"upgrade", "keys", "", "The plan `upgrade`, which installs Kafka 4.x.", ""},
 			{"upgrade.watch_clients", "time", "`15m`", "How long the brokers must have served no [request that 4.x rejects](../journey.md#find-clients-that-4x-drops) before the first node is stopped. Use `24h` to include nightly jobs, or `0s` to skip the watch.", "24h"},

@@ -42,8 +42,12 @@ func Told(key, value string) *string {
 func EffectiveDynamic(id int32, all map[string]map[string]*string) []Dynamic {
 	found := map[string]Dynamic{}
 	for _, entity := range []string{allBrokers, strconv.Itoa(int(id))} {
+		var temporary map[string]*string // in a file, migrator's connection limit would be permanent
+		if cluster.HasConnectionLimit(all[entity]) {
+			temporary = cluster.ConnectionLimit()
+		}
 		for key, value := range all[entity] {
-			if isIgnoredDynamic(key, value, entity == allBrokers) {
+			if temporary[key] != nil || isIgnoredDynamic(key, value, entity == allBrokers) {
 				continue
 			}
 			d := Dynamic{Key: key, Secret: value == nil, From: dynamicRoot + entity}

@@ -34,6 +34,8 @@ const (
 	Restore   Verb = "restore"    // start the plan node-restore without an approval
 	Finish    Verb = "finish"
 	Onward    Verb = "onward" // the migration is whole, and plans of a journey follow
+
+	RemoveLimit Verb = "remove-limit" // of Decision.Brokers
 )
 
 // Decision is the one thing to do. It performs nothing.
@@ -42,6 +44,7 @@ type Decision struct {
 	Why     string
 	Step    plan.Step
 	Actions []plan.Action
+	Brokers []int32
 	Restore bool // Act: bring nodes back after a failure
 	Permit  bool // Act: the actions may be disruptive; without it they only complete what is under way
 	To      cluster.Phase
@@ -73,6 +76,8 @@ type Situation struct {
 	Restoration Restoration
 	// Busy names actions being performed right now.
 	Busy []string
+	// Protected are the brokers whose running stop needs its connection limit.
+	Protected []int32
 	// Draining: the service is about to stop; only bring the open batch to a safe end.
 	Draining bool
 	// Progress is when something last moved (offset, recovery, ISR).
@@ -96,6 +101,7 @@ type rule func(s record.State, in Situation, now time.Time) (Decision, bool)
 func rules() []rule {
 	return []rule{
 		ruleFinished,
+		ruleConnectionLimit,
 		ruleDiscardedConfigs,
 		ruleWorkUnderWay,
 		ruleBlocked,

@@ -77,6 +77,10 @@ func WithoutUnsafeStarts(d Decision, s record.State, in Situation, now time.Time
 		if n.Role != cluster.Broker {
 			return false
 		}
+		if slices.Contains(StrayLimits(s, in), n.ID) {
+			held.Why = "waiting for an active controller to remove the connection limit of " + called(in.Inventory, n.ID)
+			return true
+		}
 		if in.Snapshot.Begun.Before(diskInDoubtSince(s, d.Step, n.ID)) && gates.MayLead(in.Snapshot, n.ID) {
 			return true
 		}

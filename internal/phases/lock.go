@@ -59,6 +59,8 @@ func Fence(d Decision, s record.State, l Lock, j gates.Judgement) Decision {
 		return wait
 	case d.Verb == Lift && blockedAsStale(s) && !l.Last.Held: // retiring ZooKeeper does not update a journal
 		return Decision{Verb: Wait, Why: s.Blocked.What}
+	case d.Verb == RemoveLimit && !l.Owned(s, j):
+		return wait
 	case d.Verb == Act && !(l.Owned(s, j) && (l.Current || ActsUnconfirmed(s))):
 		return wait
 	default:

@@ -46,7 +46,7 @@ groups:
 
   - name: faults
     tier: engine
-    suites: [revert, faults, harm, outages]
+    suites: [revert, faults, harm, outages, acks-one]
     covers: [decisions, effects, "!software", internal/datadir/journal, internal/engine/status/detect*, internal/kafka/canary, internal/kafka/kraftlog, internal/server/notify, internal/zkread, deploy/prometheus]
 
   - name: service
@@ -451,6 +451,13 @@ suites:
       - TestAccept_EditsSurviveARestartAndARevert
       - TestMembers_AddReplaceAndRemoveInEveryPhase
       - TestTenants_ChangesAndDeletionsInEveryPhase
+
+  - name: acks-one
+    prepare: sh test/nightly/tools.sh kcat:kcat
+    package: test/lab
+    tests:
+      - TestAcksOne_HybridLosesNoMoreThanLoad
+      - TestProtectedStop_ServiceIsKilledAtEachStep
 
   - name: applications
     prepare: sh test/nightly/tools.sh kcat:kcat

@@ -114,6 +114,10 @@ func (i idle) CreateStates(ctx context.Context, t execute.Task) (execute.Result,
 	return i.Do(ctx, t)
 }
 
+func (idle) RemoveLimit(context.Context, int32, map[string]string) error {
+	return errors.New("an idle cluster has no connection limit")
+}
+
 func (i idle) RestoreTopicIDs(ctx context.Context, t execute.Task) error {
 	_, err := i.Do(ctx, t)
 	return err

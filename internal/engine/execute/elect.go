@@ -40,7 +40,8 @@ func (e *Executor) Elect(ctx context.Context, t Task) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	detail := fmt.Sprintf("%d partitions returned to their preferred leader; %d were not changed, because they had another leader before or their preferred broker is impaired", done.Elected, len(t.NotPreferred))
+	detail := fmt.Sprintf("%d partitions returned to their preferred leader; %d were not changed, because they had another leader before, "+
+		"their preferred broker is impaired, or they would lose records with acks=1", done.Elected, len(t.NotPreferred))
 	if done.Away > 0 {
 		detail += fmt.Sprintf("; %d keep their current leader, because the preferred replica is not in the ISR", done.Away)
 	}

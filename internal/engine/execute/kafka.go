@@ -2,6 +2,7 @@ package execute
 
 import (
 	"context"
+	"errors"
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/canary"
@@ -24,7 +25,9 @@ type Kafka interface {
 	RaiseFeature(ctx context.Context, feature string, level int16) error
 	ValidateFeatures(ctx context.Context, levels map[string]int16) error
 	OpenLoggers() (Loggers, error)
-	// These three go to the active controller.
+	LogEnds(ctx context.Context, address string, partitions []*facts.Partition) (map[facts.PartitionKey]int64, error)
+	// These four go to the active controller.
+	AlterBroker(ctx context.Context, leader config.Node, broker int32, change map[string]*string) error
 	RepeatRegistration(ctx context.Context, leader config.Node, record string) error
 	UnregisterBroker(ctx context.Context, leader config.Node, broker int32) error
 	CreateLockedUsers(ctx context.Context, leader config.Node, mechanism string, users []string) error
@@ -41,6 +44,7 @@ type Loggers interface {
 // kafkaClients sends the requests to a real cluster. It decides nothing.
 type kafkaClients struct {
 	*kafkaread.Controllers
+	reader  *kafkaread.Brokers
 	quorum  config.Quorum
 	brokers kafkaadmin.Cluster
 	writer  *canary.MetadataWriter
@@ -48,12 +52,15 @@ type kafkaClients struct {
 
 func openKafka(m config.Migration) (kafkaClients, error) {
 	controllers, err := connect.Controllers(m)
+	reader, readerErr := connect.Brokers(m.Kafka)
 	brokers := connect.Canary(m.Kafka)
-	return kafkaClients{controllers, m.Quorum, brokers, canary.NewMetadataWriter(brokers, m.Canary.Topic)}, err
+	writer := canary.NewMetadataWriter(brokers, m.Canary.Topic)
+	return kafkaClients{controllers, reader, m.Quorum, brokers, writer}, errors.Join(err, readerErr)
 }
 
 func (k kafkaClients) Close() {
 	k.writer.Close()
+	k.reader.Close()
 	k.Controllers.Close()
 }
 
@@ -94,6 +101,14 @@ func (k kafkaClients) ValidateFeatures(ctx context.Context, levels map[string]in
 }
 
 func (k kafkaClients) OpenLoggers() (Loggers, error) { return kafkaadmin.OpenLoggers(k.brokers) }
+
+func (k kafkaClients) LogEnds(ctx context.Context, address string, partitions []*facts.Partition) (map[facts.PartitionKey]int64, error) {
+	return k.reader.LogEnds(ctx, address, partitions)
+}
+
+func (k kafkaClients) AlterBroker(ctx context.Context, leader config.Node, broker int32, change map[string]*string) error {
+	return kafkaadmin.AlterBroker(ctx, connect.Leader(k.quorum, leader.Address()), broker, change)
+}
 
 func (k kafkaClients) RepeatRegistration(ctx context.Context, leader config.Node, record string) error {
 	return kafkaadmin.RepeatRegistration(ctx, connect.Leader(k.quorum, leader.Address()), record)

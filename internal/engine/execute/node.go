@@ -50,6 +50,11 @@ func (e *Executor) stop(ctx context.Context, t Task, n config.Node, node remote.
 	if err != nil {
 		return Result{}, err
 	}
+	if t.ReleaseLimit != nil {
+		if err := e.disconnectClients(limited, t, n); err != nil {
+			return Result{}, fmt.Errorf("%w: %s was not stopped: %w", nodectl.ErrNotBegun, nodectl.Label(n), err)
+		}
+	}
 	baseline := func() *facts.Drill { return nil }
 	if t.Permit != nil {
 		baseline = e.watchFailover(limited, t, n)
@@ -216,6 +221,9 @@ func (e *Executor) start(ctx context.Context, t Task, n config.Node, node remote
 		if err := nodectl.Persist(ctx, func() error { return e.requireFlagInFile(ctx, n) }); err != nil {
 			return Result{}, err
 		}
+	}
+	if err := e.awaitLimitRemoval(ctx, t, n); err != nil {
+		return Result{}, err
 	}
 	if t.Step.Mode == cluster.ZK || t.Step.Mode == cluster.ZKMigrating {
 		e.awaitSessionExpiry(ctx, t, n, node)

@@ -25,6 +25,9 @@ func openBrokers(b *kafkaread.Brokers) brokersSource {
 		minISR:         b.MinISR,
 		logSizes:       b.LogSizes,
 		endOffsets:     b.EndOffsets,
+		readable:       b.ReadableTopics,
+		logEnds:        b.LogEnds,
+		producers:      b.Producers,
 		groups:         b.Groups,
 		sendDeprecated: b.SendDeprecated,
 		reassigning:    b.Reassignments,
@@ -85,6 +88,8 @@ func openControllers(c *kafkaread.Controllers) controllersSource {
 	log := c.NewLog()
 	var forget atomic.Bool
 	return controllersSource{
+		configRefusal: c.ConfigRefusal,
+
 		forget:   func() { forget.Store(true) },
 		settings: c.Settings,
 		quorum:   func(ctx context.Context, id int32) (facts.Quorum, error) { return judgeable(c.Quorum(ctx, id)) },

@@ -74,6 +74,8 @@ type Want struct {
 	OwnEnv []string
 	// Offsets samples the applications' progress, and ZKCommits the offsets that are stored in ZooKeeper.
 	Offsets, ZKCommits bool
+	// Writes samples which partitions have producers that are not idempotent.
+	Writes bool
 	// Probes compares each broker with a sample of the cluster's metadata.
 	Probes bool
 	// Errors are the nodes whose server logs are searched for errors.
@@ -115,6 +117,7 @@ type Observer struct {
 	size       kept[facts.ZKSize]
 	notices    kept[int]
 	offsets    offsetSampler
+	writes     writeSampler
 	zkCommits  kept[facts.ZKCommits]
 	refused    kept[[]string]
 	finding    kept[facts.Preflight]
@@ -228,6 +231,7 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 	o.dateDeletions(ctx, &s)
 	markReassignments(&s)
 	o.sampleOffsets(ctx, &s, want)
+	o.sampleWrites(ctx, &s, want)
 	o.measureCatchUp(ctx, &s, want)
 	o.watchClients(ctx, &s, want)
 	o.mayGoBack(ctx, &s, want)

@@ -61,6 +61,9 @@ type brokersSource struct {
 	logDirs        func(ctx context.Context, address string) ([]string, error)
 	scram          func(ctx context.Context, address string, users []string) (facts.ScramUsers, error)
 	endOffsets     func(ctx context.Context, address string, partitions []*facts.Partition) ([]kafkaread.PartitionOffset, error)
+	readable       func(ctx context.Context, address string) (map[string]bool, error)
+	logEnds        func(context.Context, string, []*facts.Partition) (map[facts.PartitionKey]int64, error)
+	producers      func(context.Context, string, []*facts.Partition) (map[facts.PartitionKey]kafkaread.Producers, error)
 	groups         func(ctx context.Context, address string, wanted, critical func(string) bool) (map[string]*kafkaread.Group, error)
 	sendDeprecated func(ctx context.Context, address string) error
 }
@@ -71,6 +74,8 @@ type controllersSource struct {
 	log      func(ctx context.Context, leader int32, q facts.Quorum) (facts.Log, error)
 	settings func(ctx context.Context, id int32) ([]facts.Setting, error)
 	forget   func() // what was read of the log
+
+	configRefusal func(ctx context.Context, leader, broker int32, change map[string]*string) (string, error)
 }
 
 type nodesSource struct {

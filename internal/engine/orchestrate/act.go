@@ -34,6 +34,7 @@ type performed struct {
 	cursors map[int32]string // where the log of a node that died ends, before it is started again
 
 	disconnected bool // the look did not reach the node
+	removal      bool // of a connection limit, which belongs to no step
 }
 
 // act journals the intent of each action and lets it happen. Actions in doubt
@@ -58,7 +59,11 @@ func (x *runner) act(ctx context.Context, d phases.Decision) bool {
 			x.spawnProbe(ctx, d.Step, a, 0)
 			continue
 		}
-		if !x.intend(a, record.Intent{Step: d.Step.ID, Restore: restore}) {
+		intent := record.Intent{Step: d.Step.ID, Restore: restore}
+		if a.Kind == plan.Stop && d.Permit && !restore {
+			intent.Limit = phases.LimitFor(x.cfg, d.Step, a, x.eval.Snapshot)
+		}
+		if !x.intend(a, intent) {
 			return false
 		}
 		t := x.task(d.Step, a, restore)
@@ -69,7 +74,7 @@ func (x *runner) act(ctx context.Context, d phases.Decision) bool {
 		if a.Kind == plan.CreateStates {
 			t.Missing = gates.MissingStates(t.Snapshot, x.eval.Judgement.Sync)
 		}
-		x.spawn(ctx, a, t)
+		x.spawn(ctx, a, t, intent.Limit)
 	}
 	return true
 }
@@ -122,8 +127,12 @@ func (x *runner) task(step plan.Step, a plan.Action, restore bool) execute.Task 
 
 // spawn performs one action beside the loop. Its context outlives a drain: an
 // effect that began is brought to its end.
-func (x *runner) spawn(ctx context.Context, a plan.Action, t execute.Task) {
+func (x *runner) spawn(ctx context.Context, a plan.Action, t execute.Task, limit *record.Limit) {
 	acting, running := x.begin(ctx, a.ID)
+	if limit != nil {
+		running.protects.Store(a.Node)
+		t.ReleaseLimit = func() { running.protects.Store(nil) }
+	}
 	t.Report = func(p execute.Progress) { running.progress.Store(&p) }
 	if a.Kind == plan.Start {
 		t.Start = phases.PermitStart(x.rec.state, t.Step, a, x.situation(), x.deps.Now())
@@ -188,6 +197,9 @@ func (x *runner) record(ctx context.Context, p performed) {
 			return // it stays in doubt, for whichever service holds the lock next
 		}
 	}
+	if p.removal {
+		x.recordRemoval(p)
+	}
 	if x.rec.broken != nil || x.rec.state.Run == nil {
 		return
 	}
@@ -223,7 +235,7 @@ func (x *runner) notDone(ctx context.Context, step plan.Step, p performed) {
 	if !x.intend(p.action, i) {
 		return
 	}
-	x.spawn(ctx, p.action, x.task(step, p.action, p.restore))
+	x.spawn(ctx, p.action, x.task(step, p.action, p.restore), nil)
 }
 
 func (x *runner) unknownProbe(ctx context.Context, step plan.Step, p performed) {

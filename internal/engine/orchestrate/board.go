@@ -110,6 +110,7 @@ func (m *Machine) statusInput() status.Input {
 func (m *Machine) publish() {
 	m.sampleSeries()
 	in, progress := m.statusInput(), m.run.progress()
+	in.LimitError = m.run.limitErr
 	in.Doing, in.Asked, in.StayOff = progress.Text, progress.Manual, m.reboots.notEnabled()
 	in.Ended, in.Unapplied, in.OfferHold = m.incidents.heldDown(), m.unapplied(), m.run.offerHold()
 	m.board.mu.Lock()

@@ -43,6 +43,8 @@ type Executor interface {
 	Elect(ctx context.Context, t execute.Task) (execute.Result, error)
 	// CreateScramGuards is used only outside a plan.
 	CreateScramGuards(ctx context.Context, snap facts.Snapshot, mechanisms []string) error
+	// RemoveLimit is used only outside a plan.
+	RemoveLimit(ctx context.Context, broker int32, previous map[string]string) error
 	// RestoreTopicIDs is used only outside a plan.
 	RestoreTopicIDs(ctx context.Context, t execute.Task) error
 }

@@ -40,6 +40,9 @@ func (x *runner) perform(ctx context.Context, d phases.Decision) bool {
 		return x.open(ctx, d.Step, d.Why)
 	case phases.Act:
 		return x.act(ctx, d)
+	case phases.RemoveLimit:
+		x.removeLimits(ctx, d.Brokers)
+		return false
 	case phases.Witness:
 		return x.outcome(performed{action: d.Actions[0]}, record.Outcome{Step: d.Step.ID, Action: d.Actions[0].ID, OK: true, Detail: "performed manually: " + d.Why})
 	case phases.Again:

@@ -38,7 +38,7 @@ func TestProcedure_DecidesWhatThePlansChange(t *testing.T) {
 				named = append(named, f.reachUnblocked(isOffered(name)).Plan.BeyondGuide...)
 			}
 			for _, c := range changes.All() {
-				inPlan := c.Key != "" || len(c.Actions) > 0
+				inPlan := c.Key != "" || len(c.Actions) > 0 || c.ID == changes.ConnectionLimit
 				if optional := c.Scope == changes.Tuned || c.Scope == changes.Repair; optional && slices.Contains(named, c.Name) != (tuned && inPlan) {
 					f.t.Errorf("procedure %q and %s: the plans name %q", procedure, c.ID, named)
 				}

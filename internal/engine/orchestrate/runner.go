@@ -41,6 +41,7 @@ type runner struct {
 	keptBefore string
 	// inherited is true until a controller handover that was unfinished at startup completes.
 	inherited bool
+	limitErr  string // of the last try to remove a connection limit
 }
 
 // inFlight is an action whose goroutine has not reported its result yet.
@@ -48,6 +49,7 @@ type inFlight struct {
 	cancel    context.CancelFunc
 	abandoned bool                             // canceled because the lock was lost
 	progress  atomic.Pointer[execute.Progress] // the newest report, read when the status is published
+	protects  atomic.Pointer[int32]            // the broker whose connection limit this stop needs
 }
 
 // begin registers an action and returns the context in which it runs.
@@ -71,7 +73,7 @@ func (x *runner) progress() (all execute.Progress) {
 func (x *runner) situation() phases.Situation {
 	in := x.eval.Situation
 	in.Inventory, in.Progress, in.Planned, in.OfferWhy = x.rec.inv, x.eval.progress.latest(x.deps.Now()), x.eval.toWrite(), x.eval.offer.why
-	in.Busy, in.Draining = x.busyNames(), x.draining
+	in.Busy, in.Protected, in.Draining = x.busyNames(), x.protectedBrokers(), x.draining
 	if built := x.eval.offer.built; built != nil {
 		in.Offer = &built.Plan
 	}

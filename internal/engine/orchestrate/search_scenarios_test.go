@@ -26,6 +26,7 @@ type scenario struct {
 	plan    string        // the plan that contains the step
 	kind    plan.StepKind // its first step of this kind; empty: the plan is scheduled, not started
 	options simcluster.Options
+	skips   int // so many steps of that kind precede it
 	// revertAt reports when the operator turns back on the way to the step.
 	revertAt     func(status.Status) bool
 	stopsNothing bool // no stop command follows, so none can be lost
@@ -63,6 +64,7 @@ func searchScenarios() []*scenario {
 	return slices.Concat([]*scenario{
 		{name: "provision", plan: "initial", kind: plan.Provision, stopsNothing: true},
 		{name: "broker-roll", plan: "hybrid", kind: plan.Roll, options: simcluster.Options{Hooks: true, HookTime: 2 * time.Second}},
+		{name: "protected-stop", plan: "hybrid", kind: plan.Roll, options: withAcksOne(), skips: 1},
 		{name: "adaptive-batch", plan: "hybrid", kind: plan.Roll, options: simcluster.Options{Brokers: 6, Roll: config.Roll{Batch: config.Adaptive, WarmUp: 4 * time.Second}}},
 		{name: "hold", plan: "load", kind: plan.Hold, stopsNothing: true},
 		{name: "load-roll", plan: "load", kind: plan.Roll},
@@ -219,12 +221,15 @@ func (s *scenario) prepare(t *testing.T) {
 	store, captured := r.store, make(chan checkpoint, 1)
 	capture := sync.OnceFunc(func() { captured <- checkpoint{at: time.Now(), c: c.Orphan(), s: store.Copy()} })
 	var running plan.Plan
+	var opened int
 	r.onEntry = func(_ record.Kind, b record.Body, _ bool) {
 		if b.Approved != nil {
 			running = b.Approved.Plan
 		}
 		if _, ok := s.opens(running, b); ok {
-			capture()
+			if opened++; opened > s.skips {
+				capture()
+			}
 		}
 	}
 	r.start()

@@ -4,6 +4,7 @@
 package permit
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ var ErrDenied = errors.New("not permitted")
 // Permit allows disruptive effects for a short time. A nil Permit allows none.
 type Permit struct {
 	granted  time.Time
+	prepared atomic.Pointer[time.Time]
 	lifetime time.Duration
 	confirm  func(context.Context) error
 	revoked  atomic.Pointer[string]
@@ -39,6 +41,24 @@ func (p *Permit) Revoke(why string) {
 
 // Check returns nil if the effect may begin now, and otherwise an error that wraps ErrDenied.
 func (p *Permit) Check(ctx context.Context) error {
+	err := p.verify(ctx)
+	if err == nil {
+		p.used.Store(true)
+	}
+	return err
+}
+
+// Prepare is Check for a preparation that is undone if the effect does not follow. The permit can
+// still be revoked, and its lifetime begins again, once, so that the preparation is not in vain.
+func (p *Permit) Prepare(ctx context.Context) error {
+	err := p.verify(ctx)
+	if err == nil {
+		p.prepared.CompareAndSwap(nil, new(time.Now()))
+	}
+	return err
+}
+
+func (p *Permit) verify(ctx context.Context) error {
 	if err := p.valid(); err != nil {
 		return err
 	}
@@ -47,11 +67,7 @@ func (p *Permit) Check(ctx context.Context) error {
 			return fmt.Errorf("%w: %w", ErrDenied, err)
 		}
 	}
-	if err := p.valid(); err != nil { // the confirmation may have taken long
-		return err
-	}
-	p.used.Store(true)
-	return nil
+	return p.valid() // the confirmation may have taken long
 }
 
 func (p *Permit) valid() error {
@@ -62,8 +78,8 @@ func (p *Permit) valid() error {
 		return fmt.Errorf("%w: %s", ErrDenied, *why)
 	}
 	// The monotonic clock stops while the host is suspended, and the wall clock can be set back.
-	now := time.Now()
-	if age := max(now.Sub(p.granted), now.Round(0).Sub(p.granted)); age > p.lifetime {
+	now, since := time.Now(), *cmp.Or(p.prepared.Load(), &p.granted)
+	if age := max(now.Sub(since), now.Round(0).Sub(since)); age > p.lifetime {
 		return fmt.Errorf("%w: the checks that allowed it are %s old (limit %s)", ErrDenied, age.Round(time.Second), p.lifetime)
 	}
 	return nil

@@ -33,6 +33,15 @@ func TestCheck(t *testing.T) {
 			}
 			return p
 		}, true},
+		"revoked after its preparation": {func() *Permit {
+			p := Grant(lifetime, nil)
+			if p.Prepare(context.Background()) == nil {
+				p.Revoke("paused")
+			}
+			return p
+		}, false},
+		"prepared in time":      {func() *Permit { return prepared(Grant(lifetime, nil), 1) }, true},
+		"renewed a second time": {func() *Permit { return prepared(Grant(lifetime, nil), 2) }, false},
 		"lock lost": {func() *Permit {
 			return Grant(lifetime, func(context.Context) error { return errors.New("another holder") })
 		}, false},
@@ -48,4 +57,13 @@ func TestCheck(t *testing.T) {
 			})
 		})
 	}
+}
+
+// prepared lets ten seconds pass before and after each preparation.
+func prepared(p *Permit, times int) *Permit {
+	for time.Sleep(10 * time.Second); times > 0; times-- {
+		_ = p.Prepare(context.Background()) // Check shows its failure
+		time.Sleep(10 * time.Second)
+	}
+	return p
 }

@@ -50,6 +50,7 @@ type Input struct {
 	MirrorBehind  error
 	RepairOffers  []changes.Offer
 	Blobs         Blobs  // recorded file contents, which never change; may be nil
+	LimitError    string // of the last try to remove a connection limit
 	CanaryError   string // why the canary, which should run, could not be started
 
 	leader      facts.Fact[facts.LeaderView]

@@ -58,6 +58,7 @@ func detectors() []detector {
 		{id: ZooKeeperUnavailable, title: "a ZooKeeper outage", delay: raiseAfter, find: findZooKeeperOutage, early: silentZooKeeper, describe: describeZooKeeperOutage},
 		{id: StatefulSetChanged, title: "a changed StatefulSet", find: findChangedSets, describe: describeChangedSets},
 		{id: BrokersUnavailable, quotes: true, title: "a broker outage", delay: raiseAfter, find: findBrokerOutage, early: mostBrokersExited, describe: describeBrokerOutage},
+		{id: ConnectionLimited, title: "a connection limit", delay: raiseAfter, find: findConnectionLimits, describe: describeConnectionLimits},
 		outcomeDetector(BrokerCutOff, "a broker without a controller", facts.LacksController, describeCutOff),
 		outcomeDetector(BrokerMetadataStale, "outdated metadata on a broker", facts.LacksMetadata, describeStaleMetadata),
 		outcomeDetector(BrokerLoginsMissing, "missing logins on a broker", facts.LacksLogin, describeMissingLogins),

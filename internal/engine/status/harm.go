@@ -25,7 +25,7 @@ func ownHarm(in *Input, p Problem) gates.Harm {
 		return gates.DataLoss
 	case p.ID == PartitionsOffline, p.ID == BrokerLoginsMissing, p.ID == BrokersUnavailable && !onlyMigratorCutOff(in):
 		return gates.ReadsFail
-	case p.ID == StatefulSetChanged && len(p.Nodes) > 0: // no start helps before its repair
+	case p.ID == ConnectionLimited, p.ID == StatefulSetChanged && len(p.Nodes) > 0: // no start helps before its repair
 		return gates.ReadsFail
 	case p.ID == UnderMinISR, p.ID == BrokerMetadataStale:
 		return gates.WritesFail

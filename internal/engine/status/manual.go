@@ -45,6 +45,7 @@ var sections = map[ConditionID]string{
 	diskEmpty:            "brokers.md#replace-a-disk",
 	"preflight":          "preflight.md",
 	"voters-missing":     "quorum-recover.md",
+	ConnectionLimited:    "troubleshooting.md#a-broker-still-has-the-connection-limit",
 	BrokerCutOff:         impairedSection,
 	BrokerMetadataStale:  impairedSection,
 	BrokerLoginsMissing:  impairedSection,

@@ -60,6 +60,9 @@ func (s Status) clientImpactOf(p *Plan) (out []SummaryItem) {
 		case slices.Contains([]plan.StepKind{plan.Roll, plan.Copy, plan.DrillStep, plan.Follow}, step.Kind):
 			usual = append(usual, statement("Metadata changes pause while the controller changes."))
 		}
+		if step.LimitsConnections {
+			usual = append(usual, statement("Where acks=1 may be used, they are disconnected just before the stop."))
+		}
 		if step.RisksAcksOne {
 			risks = append(risks, caution("Producers with acks=1 can lose records."))
 		}

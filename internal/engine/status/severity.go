@@ -48,12 +48,14 @@ const (
 	Unobserved           ConditionID = "unobserved"
 	RepairOffered        ConditionID = "repair-offered"
 	StatefulSetChanged   ConditionID = "statefulset-changed"
+	ConnectionLimited    ConditionID = "connection-limited"
 )
 
 // ConditionIDs lists them in the order in which a status reports them: critical before
 // warning, and a cause before its effects.
 func ConditionIDs() []ConditionID {
 	return []ConditionID{MigrationBroken, ClusterUnmanaged, SectionInterrupted, QuorumUnavailable, ZooKeeperUnavailable, StatefulSetChanged, BrokersUnavailable,
+		ConnectionLimited,
 		BrokerCutOff, BrokerMetadataStale, BrokerLoginsMissing, PartitionsOffline, UnderMinISR, CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm,
 		NodeDown, RepairOffered, ApplicationStopped, FileEdited, ChangeDiscarded, ZooKeeperDown, Unobserved, StepSlow, SoakStalled, MirrorBehind, ServiceDown}
 }

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"fmt"
 	"strings"
 
 	"migrator/internal/phases/changes"
@@ -21,6 +22,8 @@ func describeRepair(r record.Repair) string {
 		return "approved " + strings.Join(names, " and ") + ", whenever this attempt needs that"
 	case r.Cleanup != "":
 		return "started " + changes.Named(changes.ID(r.Cleanup)).Name
+	case r.LimitRemoved != nil:
+		return fmt.Sprintf("removed the connection limit that protected the stop of broker %d", *r.LimitRemoved)
 	case r.Rebalance:
 		return "began to elect the preferred leaders, in place of Kafka's automatic rebalancing"
 	case r.ScramGuards != "":

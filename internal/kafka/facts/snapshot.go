@@ -57,6 +57,7 @@ type Snapshot struct {
 	Named       map[int32]Fact[[]int32]
 	CanaryStats Fact[Canary]
 	Offsets     Fact[Offsets]   `json:"-"` // only where wanted
+	Writes      Fact[Writes]    `json:"-"` // only where wanted
 	ZKCommits   Fact[ZKCommits] // only where wanted
 	// Settings are what a broker says it runs with; only where wanted.
 	Settings map[int32]Fact[[]Setting]

@@ -31,11 +31,30 @@ type PartitionOffset struct {
 
 // EndOffsets asks a leader for the last stable offsets. It omits the partitions that the broker
 // does not lead in the given epoch.
-func (b *Brokers) EndOffsets(ctx context.Context, address string, partitions []*facts.Partition) (out []PartitionOffset, err error) {
-	n := b.node(address)
+func (b *Brokers) EndOffsets(ctx context.Context, address string, partitions []*facts.Partition) ([]PartitionOffset, error) {
+	return b.node(address).listOffsets(ctx, consumerReplica, partitions)
+}
+
+// LogEnds asks any replica for its log end offsets. It omits the partitions that are in another epoch there.
+func (b *Brokers) LogEnds(ctx context.Context, address string, partitions []*facts.Partition) (map[facts.PartitionKey]int64, error) {
+	offsets, err := b.node(address).listOffsets(ctx, debuggingReplica, partitions)
+	ends := make(map[facts.PartitionKey]int64, len(offsets))
+	for _, p := range offsets {
+		ends[facts.PartitionKey{Topic: p.Topic, Partition: p.Partition}] = p.Offset
+	}
+	return ends, err
+}
+
+// The replica IDs of ListOffsets. Kafka ignores the isolation level of the second.
+const (
+	consumerReplica  = -1
+	debuggingReplica = -2
+)
+
+func (n *node) listOffsets(ctx context.Context, replica int32, partitions []*facts.Partition) (out []PartitionOffset, err error) {
 	for chunk := range slices.Chunk(partitions, partitionsPerRequest) {
 		req := kmsg.NewPtrListOffsetsRequest()
-		req.IsolationLevel = 1 // read_committed
+		req.ReplicaID, req.IsolationLevel = replica, 1 // read_committed
 		for i, p := range chunk {
 			if i == 0 || p.Topic != chunk[i-1].Topic {
 				req.Topics = append(req.Topics, kmsg.ListOffsetsRequestTopic{Topic: p.Topic})

@@ -87,7 +87,7 @@ func BeyondGuide(steps []plan.Step) []string {
 	names := []string{}
 	for _, c := range table {
 		made := keys[c.Key] || slices.ContainsFunc(c.Actions, func(k plan.ActionKind) bool { return actions[k] }) ||
-			slices.ContainsFunc(steps, func(s plan.Step) bool { return s.ID == string(c.ID) })
+			slices.ContainsFunc(steps, func(s plan.Step) bool { return s.ID == string(c.ID) || s.LimitsConnections && c.ID == ConnectionLimit })
 		if made && !c.Documented {
 			names = append(names, c.Name)
 		}

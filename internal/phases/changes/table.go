@@ -10,6 +10,7 @@ import (
 const (
 	CanaryTopic          ID = "canary-topic"
 	CanaryNotifications  ID = "canary-notifications"
+	ConnectionLimit      ID = "connection-limit"
 	Placeholder          ID = "placeholder"
 	PlaceholderElection  ID = "placeholder-election"
 	SuspendedRebalancing ID = "suspended-rebalancing"
@@ -72,6 +73,12 @@ var table = []Change{{
 	What: "Preferred leaders are elected, a few topics at a time.",
 	When: "After restarts, and in place of suspended rebalancing. With `documented`, only if `roll` asks for them or the brokers' automatic rebalancing is off.",
 	Why:  "Restarted brokers get their leaders back without stalling producers.", Undo: nothingToUndo,
+}, {
+	ID: ConnectionLimit, Scope: Tuned, Temporary: true, Name: "a connection limit just before a broker's stop",
+	What: "A broker's dynamic `max.connections`, `max.connections.per.ip` and `max.connections.per.ip.overrides` disconnect its clients.",
+	When: "For the seconds of a stop in `hybrid`, if the broker may have producers with `acks=1`",
+	Why:  "It would [acknowledge records that its successor never gets](../performance.md#producers-with-acks1).",
+	Undo: "The service restores the previous values before the start. Without a service, run `migrator node remove-limit`.",
 }, {
 	ID: SuspendedRebalancing, Scope: Tuned, Temporary: true, Name: "suspended leader rebalancing on the controllers", Key: configgen.RebalanceIntervalKey,
 	What: "`" + configgen.SuspendedRebalancing + "` on the controllers",

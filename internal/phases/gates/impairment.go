@@ -99,7 +99,7 @@ func impairmentsOfProbe(n cluster.Node, f facts.Fact[facts.Probe]) (out []Impair
 
 // KeepLeaders adds to the partitions that an election leaves alone those whose preferred leader is
 // impaired. A missing login counts at once, because a broker that has just started shows it for the
-// first time.
+// first time. A partition that would lose records with acks=1 moves at its leader's protected stop.
 func KeepLeaders(except []string, snap *facts.Snapshot, inv cluster.Inventory) []string {
 	unfit := map[int32]bool{}
 	for _, i := range Impairments(snap, inv) {
@@ -107,13 +107,10 @@ func KeepLeaders(except []string, snap *facts.Snapshot, inv cluster.Inventory) [
 			unfit[i.Broker] = true
 		}
 	}
-	if len(unfit) == 0 {
-		return except
-	}
 	except = slices.Clone(except)
 	partitions, _ := snap.Partitions().Get()
 	for _, p := range partitions {
-		if hasNonPreferredLeader(p) && unfit[p.Replicas[0]] {
+		if hasNonPreferredLeader(p) && (unfit[p.Replicas[0]] || snap.LosesOnMove(p, p.Replicas[0])) {
 			except = append(except, partitionName(p.Topic, p.Partition))
 		}
 	}

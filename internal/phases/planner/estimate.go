@@ -82,14 +82,13 @@ func (b *Builder) estimateRestart(s *plan.Step) {
 	if len(b.In.Took[s.Kind]) == 0 {
 		s.Expected = new(*s.Expected + (b.warmUp() + b.pollDelay()).Seconds())
 	}
-	if s.RisksAcksOne = restartorder.DelaysLeaderChanges(*s, b.In.Snapshot); !first {
+	if b.describeAcksOne(s); !first {
 		return
 	}
 	if delay := restartorder.StopDelay(*s, b.In.Snapshot); delay > 0 {
 		s.StallSeconds = delay.Seconds()
 		warn(s, "At each stop in this rolling restart, every partition with a replica on the broker can be unavailable for about %s, or longer in a batch. "+
-			"Kafka writes each topic to ZooKeeper before it tells the ZooKeeper-mode brokers of the new leaders. "+
-			"Producers with acks=1 can lose the records that a former leader acknowledges until it is told.", humanize.Span(delay))
+			"Kafka writes each topic to ZooKeeper before it tells the ZooKeeper-mode brokers of the new leaders.", humanize.Span(delay))
 	}
 }
 

@@ -80,6 +80,9 @@ func (s *State) apply(e Event) error {
 	case KindRepair:
 		return with(e.Body.Repair, func(r Repair) error {
 			s.Allowed = append(s.Allowed, strings.Fields(r.Allowed)...)
+			if r.LimitRemoved != nil {
+				s.limitRemoved(*r.LimitRemoved, e.Time)
+			}
 			return nil
 		})
 	case KindSoak, KindSoakClock, KindDrill, KindWatched:

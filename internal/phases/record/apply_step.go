@@ -41,6 +41,9 @@ func (s *State) intend(i Intent, e Event) error {
 	if act.Node != nil {
 		s.Nodes.update(*act.Node, func(n *Node) { n.begin(act, s.Run.Baseline.Identity[*act.Node]) })
 	}
+	if i.Limit != nil && act.Node != nil {
+		s.Nodes.update(*act.Node, func(n *Node) { n.Limit = NodeLimit{Limit: *i.Limit, Active: true, Changed: e.Time} })
+	}
 	a := s.Run.Actions[i.Action]
 	if a.Begun.IsZero() {
 		a.Begun = e.Time

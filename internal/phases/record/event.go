@@ -124,6 +124,8 @@ type Repair struct {
 	ScramGuards string `json:"scram_guards,omitempty"`
 	// Rebalance is a preferred leader election in place of Kafka's automatic one.
 	Rebalance bool `json:"rebalance,omitempty"`
+	// LimitRemoved is the broker whose connection limit has been removed. The intent of its stop has announced that.
+	LimitRemoved *int32 `json:"limit_removed,omitempty"`
 	// Cleanup is the changes.ID of a deletion in ZooKeeper.
 	Cleanup string `json:"cleanup,omitempty"`
 	// Allowed lists the changes.ID of the repairs that an operator has approved for this attempt.
@@ -205,6 +207,7 @@ type Intent struct {
 	// step compare that node with this from then on. So it does with a node that
 	// ran when a person was asked to start it.
 	Again *gates.Baseline `json:"again,omitempty"`
+	Limit *Limit          `json:"limit,omitempty"`
 }
 
 // Outcome follows every effect.

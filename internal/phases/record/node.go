@@ -36,6 +36,7 @@ type Node struct {
 	Unverified gates.Identity
 	// Hooked is true from the hook before_node until after_node succeeds.
 	Hooked bool
+	Limit  NodeLimit
 
 	// Lost excludes a broker until it runs again. Absent gives the reason, unless an operator has declared it lost.
 	Lost   bool

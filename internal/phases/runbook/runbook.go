@@ -143,11 +143,21 @@ func (w *writer) howTo() {
 	w.para("The first command must print nothing, and the second must print `Node does not exist`. Prevent the service manager from restarting migrator until you are done.")
 	w.para("2. Nodes may be down if a step was interrupted. Check each node with its command under *Nodes*, and start any stopped node with its current properties file. Then start at the first step whose \"Afterward\" checks fail. " +
 		"If you can still run `migrator`, generate this runbook again; completed steps are then omitted.")
+	if w.mayHaveLimit() {
+		w.para("**Before you start a node,** remove the connection limit with which the service disconnects a broker's clients just before its stop. " +
+			"A broker that still has it serves no client:")
+		w.code(cmdline.For(w.in.Migration.Name, "migrator node remove-limit").String())
+	}
 	w.para("3. Run one step at a time. Treat a check that you cannot evaluate as failed. Never stop more nodes than a step lists. If a node does not stop, wait; do not kill it.")
 	w.para("4. The tools are in Kafka's `bin` directory. If the listeners require TLS or SASL, add `--command-config client.properties`. If ZooKeeper requires TLS, add `-zk-tls-config-file zk.properties` directly after the server list of `zookeeper-shell.sh`. " +
 		"Node commands and paths come from migrations.yaml and include the access method, such as ssh: run them on the host where migrator runs. For manually operated nodes, run them on the node itself.")
 	w.para("5. Disable configuration management before you replace a file, because it would restore the old one. Keep it disabled between plans, and until its templates match the files on the nodes.")
 	w.para("6. Record the time and output of each command.")
+}
+
+// mayHaveLimit reports that the service may have set a connection limit by the time the runbook is used.
+func (w *writer) mayHaveLimit() bool {
+	return !w.in.Migration.FollowsGuide() && w.in.Snapshot.Migrated() && !w.in.Snapshot.Ended()
 }
 
 func (w *writer) nodes() {

@@ -114,6 +114,9 @@ func (w *writer) hook(a plan.Action) {
 func (w *writer) action(i int, s plan.Step, a plan.Action) {
 	switch a.Kind {
 	case plan.Stop:
+		if s.LimitsConnections {
+			w.para("Unlike the service, a manual stop does not disconnect the broker's clients first. Pause producers with acks=1, or they can lose records.")
+		}
 		w.para("Stop node %s, and wait until its process has exited, however long that takes:", node(a))
 		w.run(a)
 	case plan.Start:

@@ -103,7 +103,8 @@ func (a admin) ElectPreferred(ctx context.Context, except []string) (done kafkaa
 				if p.leader == p.replicas[0] || slices.Contains(except, fmt.Sprintf("%s-%d", name, i)) {
 					continue
 				}
-				if c.electOne(c.topics[name], i) == Moved {
+				if former := c.nodes[p.leader]; c.electOne(c.topics[name], i) == Moved {
+					c.auditMove(name, former, p.replicas[0])
 					done.Elected++
 				} else {
 					done.Away++

@@ -56,7 +56,7 @@ func (l *Life) disrupts(t execute.Task, n *node) {
 		a.blame = what
 	}
 	if !c.withinSection(t, n) {
-		l.auditOrders(t, what)
+		l.auditOrders(t, n, what)
 		if flagless != 0 && t.Step.Kind != plan.FlagBack {
 			c.violate(RuleFlag, "%s while controller %d lacks the migration flag", what, flagless)
 		}
@@ -113,7 +113,7 @@ func (c *Cluster) noteEffect(t execute.Task, n *node) {
 	}
 }
 
-func (l *Life) auditOrders(t execute.Task, what string) {
+func (l *Life) auditOrders(t execute.Task, n *node, what string) {
 	c := l.c
 	o := c.audit.orders
 	if exempt := c.rules.journal.approved.Plan.Is(plan.NodeRole) && !o.NodePlanAt.Before(o.PausedAt); c.paused() && !exempt {
@@ -121,7 +121,9 @@ func (l *Life) auditOrders(t execute.Task, what string) {
 	}
 	timed := t.Step.Kind == plan.DrillStep || o.Windows != nil && o.Windows.Waits && t.Step.AffectsClients()
 	undoes := o.Revert || c.rules.journal.approved.Plan.Of == plan.NodeRestore
-	if timed && !undoes && c.outsideWindow() {
+	// A restart begins with its connection limit.
+	begun := n != nil && c.limitedIn(cluster.KRaft, n.ID)
+	if waits := !undoes && !begun; timed && waits && c.outsideWindow() {
 		c.violate(RuleWindow, "%s outside the change window", what)
 	}
 	if c.finalizes(t) {
@@ -160,6 +162,9 @@ func (c *Cluster) lastReplicaOf(id int32) string {
 // auditStart checks the start of a stopped node.
 func (l *Life) auditStart(n *node) {
 	c := l.c
+	if c.limitedIn(n.file.mode, n.ID) {
+		c.violate(RuleLimit, "%s starts with a connection limit", n.Name())
+	}
 	if disk := c.env.unmounted; c.audit.on && disk.id == n.ID && (disk.found || c.shouldKnow(l.filePolls, disk.since)) {
 		if partition := c.lastReplicaOf(n.ID); partition != "" {
 			c.violate(RuleData, "%s starts without its data, although it is the last in-sync replica of %s", n.Name(), partition)

@@ -34,6 +34,7 @@ type Options struct {
 	LogCommands     bool          // a command brings each node's log: what it said before a life of the service is lost
 	FailedElections int32         // before the quorum's first leader; they put its epoch ahead of /controller_epoch
 	Manager         Manager
+	AcksOne         string          // a topic that has a producer with acks=1
 	Notices         bool            // each change of the canary leaves a notification in ZooKeeper
 	Manual          []int32         // nodes that a person drives
 	ByRack          bool            // the brokers of a rack restart together
@@ -89,6 +90,7 @@ type Cluster struct {
 	client client
 	// dynamic are the znodes below /config/brokers.
 	dynamic   map[string]map[string]*string
+	configs   brokerConfigs
 	secretive bool // brokers do not say what they run with
 	own       func([]int32) (int, string)
 	app       application
@@ -133,6 +135,7 @@ func New(o Options) *Cluster {
 		hooks: hooks{aside: map[int32]bool{}, fails: map[string]int{}}}
 	c.size, c.spread, c.manager, c.notices = o.Size, o.Spread, o.Manager, o.Notices
 	c.copyTime, c.hookTime = cmp.Or(o.CopyTime, copyTime), cmp.Or(o.HookTime, hookTime)
+	c.configs.acksOne = o.AcksOne
 	c.zk = newZooKeeper()
 	c.quorum = newQuorum()
 	c.quorum.epoch = o.FailedElections

@@ -159,4 +159,5 @@ func (c *Cluster) dualWrite() {
 	c.zk.migration.offset, c.zk.migration.offsetEpoch = &offset, new(c.quorum.epoch)
 	c.zk.migration.version++
 	c.mirror(!c.driver.loses)
+	c.mirrorBrokerConfigs()
 }

@@ -15,7 +15,12 @@ import (
 func (c *Cluster) brokerFacts(s *facts.Snapshot, want observe.Want, begun time.Time) {
 	s.API = map[int32]facts.Fact[facts.API]{}
 	for _, n := range c.nodes {
-		s.API[n.ID] = c.apiFact(n, begun)
+		if s.API[n.ID] = c.apiFact(n, begun); c.refusesClients(n) {
+			s.API[n.ID] = facts.Unknown[facts.API]("i/o timeout", "ApiVersions", begun)
+		}
+	}
+	if want.Writes {
+		s.Writes = c.writeFact(begun)
 	}
 	c.settingFacts(s, want, begun)
 	if want.Named {
@@ -119,7 +124,7 @@ func (c *Cluster) image() kraftlog.Image {
 		return out
 	}
 	told := c.describe()
-	out.Topics, out.TopicConfigs = told.topics, told.configs
+	out.Topics, out.TopicConfigs, out.BrokerConfigs = told.topics, told.configs, c.configs.byID
 	return out
 }
 

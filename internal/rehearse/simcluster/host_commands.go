@@ -151,6 +151,7 @@ func (i invocation) auditStop() {
 	if i.task.Action.Kind == plan.RunDrill {
 		i.l.c.rules.drilling(i.l.c, i.task, i.ID)
 	}
+	i.l.c.auditStopOfLeader(i.node, i.task.Step)
 	i.l.disrupts(i.task, i.node)
 }
 

@@ -1,0 +1,67 @@
+package planner
+
+import (
+	"fmt"
+	"slices"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/restartorder"
+)
+
+// describeAcksOne says whether a restart protects records with acks=1, and otherwise what it loses.
+func (b *Builder) describeAcksOne(s *plan.Step) {
+	snap := b.In.Snapshot
+	migrates := b.In.Plan.Name == string(cluster.Hybrid) && len(b.In.Migration.Inventory().Brokers) > 1
+	exposed := migrates || slices.ContainsFunc(s.Batch, func(id int32) bool { return len(snap.LosesAtStop(id)) > 0 })
+	if !exposed || !restartorder.DelaysLeaderChanges(*s, snap) {
+		return
+	}
+	writes, sampled := snap.Writes.Get()
+	why := b.whyUnprotected(*s, writes.LimitRefused)
+	if s.LimitsConnections = why == ""; s.LimitsConnections {
+		return
+	}
+	topics := b.topicsWithAcksOne()
+	// A refused limit must not block a stop when such a producer starts later.
+	s.RisksAcksOne = !sampled || len(topics) > 0 || writes.LimitRefused != ""
+	if slices.ContainsFunc(b.Steps, func(earlier plan.Step) bool { return earlier.RisksAcksOne == s.RisksAcksOne && len(earlier.Batch) > 0 }) {
+		return
+	}
+	affected := "All recent writes of this cluster were idempotent, so it has no such producer now."
+	if !sampled {
+		affected = "Whether this cluster has such producers is unknown."
+	} else if len(topics) > 0 {
+		affected = "These topics may have such producers: " + humanize.List(topics, maxLocations) + "."
+	}
+	loss := "up to a few seconds"
+	if delay := restartorder.StopDelay(*s, snap); delay > 0 {
+		loss = "up to " + humanize.Span(delay)
+	}
+	warn(s, "At the stop of a ZooKeeper-mode broker, producers with acks=1 lose %s of their records, because %s. %s", loss, why, affected)
+}
+
+func (b *Builder) whyUnprotected(s plan.Step, refusal string) string {
+	switch {
+	case b.In.Migration.FollowsGuide():
+		return "the procedure documented does not disconnect them first"
+	case slices.ContainsFunc(s.Actions, func(a plan.Action) bool { return a.Manual }):
+		return "migrator cannot disconnect them just before a manual stop"
+	case refusal != "":
+		return fmt.Sprintf("the controller rejects the connection limit that disconnects them first (%s)", refusal)
+	}
+	return ""
+}
+
+func (b *Builder) topicsWithAcksOne() (topics []string) {
+	partitions, _ := b.In.Snapshot.Partitions().Get()
+	for _, p := range partitions {
+		if b.In.Snapshot.MayHaveAcksOne(p) {
+			topics = append(topics, sanitize.Line(p.Topic))
+		}
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics)
+}
