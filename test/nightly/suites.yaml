@@ -382,6 +382,7 @@ suites:
       - TestOutcomes_ARevokedACLThatBrokersStillEnforceIsCritical
       - TestOutcomes_BrokersThatCannotLogInToTheControllerAreCritical
       - TestOutcomes_TopicsThatNoBrokerReceivedAreCriticalAndRepaired
+      - TestTieredStorage_ABrokerWhoseManagerFailsGetsNoLeaders
       - TestQuote_AuthorizerThatIsNeverReady
       - TestQuote_NoAuthOfTheActiveController
       - TestQuote_TheFailedDiskOfABrokerThatExits

@@ -26,6 +26,7 @@ func openBrokers(b *kafkaread.Brokers) brokersSource {
 		logSizes:       b.LogSizes,
 		endOffsets:     b.EndOffsets,
 		readable:       b.ReadableTopics,
+		remoteRanges:   b.RemoteRanges,
 		logEnds:        b.LogEnds,
 		producers:      b.Producers,
 		groups:         b.Groups,

@@ -136,7 +136,7 @@ func (o *Observer) file(ctx context.Context, n config.Node) (facts.File, error) 
 	if err != nil {
 		return facts.File{}, err
 	}
-	f := facts.File{Exists: true, SHA256: remote.Sum(content), Content: content}
+	f := facts.File{Exists: true, SHA256: remote.Sum(content), Content: content, Tiered: n.Role == cluster.Broker && configgen.Tiered(content)}
 	if mode, err := o.sources.nodes.mode(content, n.Role); err == nil {
 		f.Mode = mode
 	}

@@ -118,6 +118,7 @@ type Observer struct {
 	notices    kept[int]
 	offsets    offsetSampler
 	writes     writeSampler
+	remoteLogs kept[facts.RemoteLogs]
 	zkCommits  kept[facts.ZKCommits]
 	refused    kept[[]string]
 	finding    kept[facts.Preflight]
@@ -232,6 +233,7 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 	markReassignments(&s)
 	o.sampleOffsets(ctx, &s, want)
 	o.sampleWrites(ctx, &s, want)
+	o.sampleRemoteLogs(ctx, &s, want)
 	o.measureCatchUp(ctx, &s, want)
 	o.watchClients(ctx, &s, want)
 	o.mayGoBack(ctx, &s, want)

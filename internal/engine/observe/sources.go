@@ -62,6 +62,7 @@ type brokersSource struct {
 	scram          func(ctx context.Context, address string, users []string) (facts.ScramUsers, error)
 	endOffsets     func(ctx context.Context, address string, partitions []*facts.Partition) ([]kafkaread.PartitionOffset, error)
 	readable       func(ctx context.Context, address string) (map[string]bool, error)
+	remoteRanges   func(context.Context, string, []*facts.Partition) (kafkaread.RemoteRanges, error)
 	logEnds        func(context.Context, string, []*facts.Partition) (map[facts.PartitionKey]int64, error)
 	producers      func(context.Context, string, []*facts.Partition) (map[facts.PartitionKey]kafkaread.Producers, error)
 	groups         func(ctx context.Context, address string, wanted, critical func(string) bool) (map[string]*kafkaread.Group, error)

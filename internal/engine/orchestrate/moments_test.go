@@ -317,7 +317,7 @@ func namesGate(text, gate string) bool {
 // The rules forbid phrases, so a rewording would otherwise disable them silently.
 func TestBannerRules_MatchTheCurrentWording(t *testing.T) {
 	batchGates := []string{gates.Running, gates.Restarted, gates.ModeReached, gates.CaughtUp, gates.NoFatal, gates.SettingsInForce,
-		gates.ISRAsBefore, gates.ScramLoaded, gates.SettingsPlanned, gates.VersionReached, gates.SameIdentity}
+		gates.ISRAsBefore, gates.ScramLoaded, gates.RemoteLogsLoaded, gates.SettingsPlanned, gates.VersionReached, gates.SameIdentity}
 	for _, g := range gates.All() {
 		if unnamedNode.MatchString(g.Fault) != slices.Contains(batchGates, g.Name) {
 			t.Errorf("%s: unnamedNode and batchGates disagree about %q", g.Name, g.Fault)

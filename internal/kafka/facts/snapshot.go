@@ -56,9 +56,10 @@ type Snapshot struct {
 	// Named is whom each live broker takes for the controller, asked several times in a row.
 	Named       map[int32]Fact[[]int32]
 	CanaryStats Fact[Canary]
-	Offsets     Fact[Offsets]   `json:"-"` // only where wanted
-	Writes      Fact[Writes]    `json:"-"` // only where wanted
-	ZKCommits   Fact[ZKCommits] // only where wanted
+	Offsets     Fact[Offsets]    `json:"-"` // only where wanted
+	Writes      Fact[Writes]     `json:"-"` // only where wanted
+	RemoteLogs  Fact[RemoteLogs] `json:"-"` // only with tiered storage
+	ZKCommits   Fact[ZKCommits]  // only where wanted
 	// Settings are what a broker says it runs with; only where wanted.
 	Settings map[int32]Fact[[]Setting]
 	// LogDirs are the log directories that a broker uses; only with Settings.
@@ -382,7 +383,8 @@ type File struct {
 	Content []byte       `json:"-"`
 	Mode    cluster.Mode // empty when the file does not say
 	// InFlight is how many ZooKeeper requests a migrating controller sends at once; 0 for other nodes.
-	InFlight int `json:"-"`
+	InFlight int  `json:"-"`
+	Tiered   bool `json:"-"` // it enables tiered storage
 }
 
 // KeptFile is a copy on the node of what a write of ours replaced.

@@ -32,12 +32,17 @@ type PartitionOffset struct {
 // EndOffsets asks a leader for the last stable offsets. It omits the partitions that the broker
 // does not lead in the given epoch.
 func (b *Brokers) EndOffsets(ctx context.Context, address string, partitions []*facts.Partition) ([]PartitionOffset, error) {
-	return b.node(address).listOffsets(ctx, consumerReplica, partitions)
+	return b.node(address).listOffsets(ctx, consumerReplica, latestOffset, partitions)
 }
 
 // LogEnds asks any replica for its log end offsets. It omits the partitions that are in another epoch there.
 func (b *Brokers) LogEnds(ctx context.Context, address string, partitions []*facts.Partition) (map[facts.PartitionKey]int64, error) {
-	offsets, err := b.node(address).listOffsets(ctx, debuggingReplica, partitions)
+	return b.replicaOffsets(ctx, address, latestOffset, partitions)
+}
+
+func (b *Brokers) replicaOffsets(ctx context.Context, address string, which int64,
+	partitions []*facts.Partition) (map[facts.PartitionKey]int64, error) {
+	offsets, err := b.node(address).listOffsets(ctx, debuggingReplica, which, partitions)
 	ends := make(map[facts.PartitionKey]int64, len(offsets))
 	for _, p := range offsets {
 		ends[facts.PartitionKey{Topic: p.Topic, Partition: p.Partition}] = p.Offset
@@ -51,7 +56,18 @@ const (
 	debuggingReplica = -2
 )
 
-func (n *node) listOffsets(ctx context.Context, replica int32, partitions []*facts.Partition) (out []PartitionOffset, err error) {
+// The timestamps with which ListOffsets asks for a special offset.
+const (
+	latestOffset       = -1
+	earliestOffset     = -2
+	latestTieredOffset = -5 // from Kafka 3.9
+)
+
+// unsupportedOffset is the answer of a broker that does not know the timestamp.
+const unsupportedOffset = facts.NoOffset - 1
+
+func (n *node) listOffsets(ctx context.Context, replica int32, which int64, partitions []*facts.Partition) ([]PartitionOffset, error) {
+	var out []PartitionOffset
 	for chunk := range slices.Chunk(partitions, partitionsPerRequest) {
 		req := kmsg.NewPtrListOffsetsRequest()
 		req.ReplicaID, req.IsolationLevel = replica, 1 // read_committed
@@ -60,7 +76,8 @@ func (n *node) listOffsets(ctx context.Context, replica int32, partitions []*fac
 				req.Topics = append(req.Topics, kmsg.ListOffsetsRequestTopic{Topic: p.Topic})
 			}
 			topic := &req.Topics[len(req.Topics)-1]
-			topic.Partitions = append(topic.Partitions, kmsg.ListOffsetsRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: p.LeaderEpoch, Timestamp: -1})
+			topic.Partitions = append(topic.Partitions, kmsg.ListOffsetsRequestTopicPartition{
+				Partition: p.Partition, CurrentLeaderEpoch: p.LeaderEpoch, Timestamp: which})
 		}
 		resp, err := ask[*kmsg.ListOffsetsResponse](ctx, n, req)
 		if err != nil {
@@ -68,8 +85,11 @@ func (n *node) listOffsets(ctx context.Context, replica int32, partitions []*fac
 		}
 		for _, topic := range resp.Topics {
 			for _, p := range topic.Partitions {
-				if p.ErrorCode == 0 {
+				switch p.ErrorCode {
+				case 0:
 					out = append(out, PartitionOffset{Topic: topic.Topic, Partition: p.Partition, Offset: p.Offset})
+				case kerr.UnsupportedVersion.Code:
+					out = append(out, PartitionOffset{Topic: topic.Topic, Partition: p.Partition, Offset: unsupportedOffset})
 				}
 			}
 		}

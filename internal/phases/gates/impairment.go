@@ -98,8 +98,8 @@ func impairmentsOfProbe(n cluster.Node, f facts.Fact[facts.Probe]) (out []Impair
 }
 
 // KeepLeaders adds to the partitions that an election leaves alone those whose preferred leader is
-// impaired. A missing login counts at once, because a broker that has just started shows it for the
-// first time. A partition that would lose records with acks=1 moves at its leader's protected stop.
+// impaired, or lacks their remote log metadata. A missing login counts at once, because a broker that has just
+// started shows it for the first time. A partition that would lose records with acks=1 moves at its leader's protected stop.
 func KeepLeaders(except []string, snap *facts.Snapshot, inv cluster.Inventory) []string {
 	unfit := map[int32]bool{}
 	for _, i := range Impairments(snap, inv) {
@@ -110,7 +110,10 @@ func KeepLeaders(except []string, snap *facts.Snapshot, inv cluster.Inventory) [
 	except = slices.Clone(except)
 	partitions, _ := snap.Partitions().Get()
 	for _, p := range partitions {
-		if hasNonPreferredLeader(p) && (unfit[p.Replicas[0]] || snap.LosesOnMove(p, p.Replicas[0])) {
+		if !hasNonPreferredLeader(p) {
+			continue
+		}
+		if preferred := p.Replicas[0]; unfit[preferred] || snap.LacksRemoteLog(p, preferred) || snap.LosesOnMove(p, preferred) {
 			except = append(except, partitionName(p.Topic, p.Partition))
 		}
 	}

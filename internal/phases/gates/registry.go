@@ -91,6 +91,7 @@ var table = []gate{
 
 	noOtherDownGate, quorumHeadroomGate, isrWithoutGate, isrFullGate, noReassignGate, batchFileGate, settingsKnownGate, ownCommandGate, clientsServedGate, scramReplayGate, brokersHealthyGate, editsSafeGate,
 
+	remoteLogsLoadedGate,
 	runningGate, restartedGate, modeReachedGate, caughtUpGate, isrAsBeforeGate, electionsGate, noFatalGate, noControllerFaultGate, scramLoadedGate, settingsPlannedGate,
 	settingsInForceGate, sameIdentityGate, preferredLedGate,
 

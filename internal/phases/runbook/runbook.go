@@ -157,7 +157,10 @@ func (w *writer) howTo() {
 
 // mayHaveLimit reports that the service may have set a connection limit by the time the runbook is used.
 func (w *writer) mayHaveLimit() bool {
-	return !w.in.Migration.FollowsGuide() && w.in.Snapshot.Migrated() && !w.in.Snapshot.Ended()
+	log, _ := w.in.Snapshot.Log.Get()
+	inMigrationMode := func(n cluster.Node) bool { return log.Image.Brokers[n.ID].MigratingZK }
+	m := w.in.Migration
+	return !m.FollowsGuide() && w.in.Snapshot.Migrated() && slices.ContainsFunc(m.Inventory().Brokers, inMigrationMode)
 }
 
 func (w *writer) nodes() {

@@ -105,6 +105,7 @@ func (a admin) ElectPreferred(ctx context.Context, except []string) (done kafkaa
 				}
 				if former := c.nodes[p.leader]; c.electOne(c.topics[name], i) == Moved {
 					c.auditMove(name, former, p.replicas[0])
+					c.auditRemoteLogs(p.replicas[0])
 					done.Elected++
 				} else {
 					done.Away++

@@ -123,7 +123,8 @@ func (l *Life) auditOrders(t execute.Task, n *node, what string) {
 	undoes := o.Revert || c.rules.journal.approved.Plan.Of == plan.NodeRestore
 	// A restart begins with its connection limit.
 	begun := n != nil && c.limitedIn(cluster.KRaft, n.ID)
-	if waits := !undoes && !begun; timed && waits && c.outsideWindow() {
+	waits := !undoes && !begun
+	if timed && waits && c.outsideWindow() {
 		c.violate(RuleWindow, "%s outside the change window", what)
 	}
 	if c.finalizes(t) {

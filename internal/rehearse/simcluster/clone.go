@@ -20,7 +20,7 @@ func (c *Cluster) Orphan() *Cluster {
 	out.size, out.spread, out.app, out.manager, out.notices = c.size, c.spread, c.app, c.manager, c.notices
 	out.copyTime, out.hookTime, out.env, out.audit = c.copyTime, c.hookTime, c.env, c.audit.clone()
 	out.env.trace, out.requestsLogged = c.env.trace.clone(), c.requestsLogged
-	out.recent, out.archived, out.configs = c.recent, c.archived, c.configs
+	out.recent, out.archived, out.configs, out.tiered = c.recent, c.archived, c.configs, c.tiered
 	out.recent.List = slices.Clip(c.recent.List)
 	same := twins{}
 	for id, n := range c.nodes {

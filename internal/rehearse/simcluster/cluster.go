@@ -35,6 +35,7 @@ type Options struct {
 	FailedElections int32         // before the quorum's first leader; they put its epoch ahead of /controller_epoch
 	Manager         Manager
 	AcksOne         string          // a topic that has a producer with acks=1
+	Tiered          bool            // the brokers have tiered storage
 	Notices         bool            // each change of the canary leaves a notification in ZooKeeper
 	Manual          []int32         // nodes that a person drives
 	ByRack          bool            // the brokers of a rack restart together
@@ -91,6 +92,7 @@ type Cluster struct {
 	// dynamic are the znodes below /config/brokers.
 	dynamic   map[string]map[string]*string
 	configs   brokerConfigs
+	tiered    bool
 	secretive bool // brokers do not say what they run with
 	own       func([]int32) (int, string)
 	app       application
@@ -135,7 +137,7 @@ func New(o Options) *Cluster {
 		hooks: hooks{aside: map[int32]bool{}, fails: map[string]int{}}}
 	c.size, c.spread, c.manager, c.notices = o.Size, o.Spread, o.Manager, o.Notices
 	c.copyTime, c.hookTime = cmp.Or(o.CopyTime, copyTime), cmp.Or(o.HookTime, hookTime)
-	c.configs.acksOne = o.AcksOne
+	c.configs.acksOne, c.tiered = o.AcksOne, o.Tiered
 	c.zk = newZooKeeper()
 	c.quorum = newQuorum()
 	c.quorum.epoch = o.FailedElections

@@ -119,11 +119,12 @@ func (c *Cluster) auditMove(topic string, from *node, successors ...int32) {
 }
 
 func (c *Cluster) auditStopOfLeader(n *node, step plan.Step) {
-	if t := c.topics[c.configs.acksOne]; t != nil && !step.RisksAcksOne {
-		for _, p := range t.partitions {
-			if p.leader == n.ID {
-				c.auditMove(t.name, n, p.isr...)
-			}
+	for _, p := range c.describe().partitions {
+		if !p.HasLeader || p.Leader != n.ID {
+			continue
+		}
+		if c.auditRemoteLogs(p.ISR...); !step.RisksAcksOne {
+			c.auditMove(p.Topic, n, p.ISR...)
 		}
 	}
 }

@@ -19,6 +19,7 @@ func (c *Cluster) brokerFacts(s *facts.Snapshot, want observe.Want, begun time.T
 			s.API[n.ID] = facts.Unknown[facts.API]("i/o timeout", "ApiVersions", begun)
 		}
 	}
+	c.remoteLogFacts(s, begun)
 	if want.Writes {
 		s.Writes = c.writeFact(begun)
 	}

@@ -36,6 +36,7 @@ type node struct {
 	doomed           doom
 	supervised       bool   // a process that fails at startup is started again at once
 	tolerates        *setup // it exits with any other file or version
+	remoteLogFailsAt int    // the start whose remote log metadata manager times out
 	drops            int    // so many of its next processes drop their dynamic settings
 	dropsIn          cluster.Mode
 	loses            string           // a setting that its next process does not have
@@ -83,6 +84,7 @@ func (n *node) format(clusterID string, level int16) {
 // process is one run of a node with the file it was started with.
 type process struct {
 	serial   int
+	launched time.Time
 	mode     cluster.Mode
 	version  string // of Kafka
 	file     []byte // as it was at the start
@@ -166,7 +168,7 @@ func (n *node) inMode(modes ...cluster.Mode) bool {
 func (n *node) launch(c *Cluster) {
 	c.serial++
 	n.starts++
-	p := &process{serial: c.serial, lost: n.loses, version: n.software}
+	p := &process{serial: c.serial, launched: c.now, lost: n.loses, version: n.software}
 	n.proc, n.frozen, n.loses, n.crashed = p, false, "", false
 	err := errors.New("no properties file")
 	if n.file != nil {

@@ -90,7 +90,9 @@ func (l *Life) machineFacts(s *facts.Snapshot, want observe.Want, begun time.Tim
 			continue
 		}
 		s.Running[id] = facts.Known(n.reportsRunning(l.c), "running command", begun)
-		s.Files[id] = n.fileFact(begun)
+		file, _ := n.fileFact(begun).Get()
+		file.Tiered = l.c.tiered && n.broker()
+		s.Files[id] = facts.Known(file, n.Properties, begun)
 		s.Meta[id] = n.metaFact(begun)
 	}
 	l.seen = *s
