@@ -176,7 +176,9 @@ func TestProtectedStop_ServiceIsKilledAtEachStep(t *testing.T) {
 	started := op.starts(c.BrokerIDs())
 
 	broker := killWhileLimited()
-	t.Log(op.must("plan", op.name, "--config", op.config))
+	if exit, _, errs := op.run("plan", op.name, "--config", op.config); !strings.Contains(errs, "migrator node remove-limit "+op.name) {
+		t.Errorf("plan exits with %d, and does not name the undo: %s", exit, errs)
+	}
 	t.Log(op.must("node", "remove-limit", op.name, "--config", op.config))
 	op.until("the command has ended the limit", time.Minute, func() bool { return acceptsClients(t, c, broker) })
 	op.start()

@@ -85,6 +85,9 @@ func TestTieredStorage_ABrokerWhoseManagerFailsGetsNoLeaders(t *testing.T) {
 	if s.Blocked == nil || !slices.ContainsFunc(s.Gates, fails) {
 		t.Fatalf("the plan is not blocked by %s: %+v", gates.RemoteLogsLoaded, s.Blocked)
 	}
+	if !mentionsAll(s.Blocked.What, topic+"-0", topic+"-1", topic+"-2") {
+		t.Errorf("the block does not name every partition: %s", s.Blocked.What)
+	}
 	topics, err := admin.ListTopics(t.Context(), topic)
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/engine/observe"
@@ -67,10 +69,20 @@ func Look(ctx context.Context, m config.Migration, want cluster.Phase, kept []in
 		out.Located = phases.LocateUnrecorded(out.Snapshot, m.Inventory())
 		memory = out.judge(m, memory, want)
 		if round+1 == mostRounds || round+1 >= leastRounds && out.settled(m) {
-			return out, nil
+			return out, out.limitError(m)
 		}
 	}
 	return Seen{}, ctx.Err()
+}
+
+// limitError names the cause of a broker's silence, which would look like a fault of the network or of TLS.
+func (s Seen) limitError(m config.Migration) error {
+	log, _ := s.Snapshot.Log.Get()
+	if len(log.Limited()) == 0 {
+		return nil
+	}
+	return fmt.Errorf("broker %s has the connection limit that precedes its stop, and serves no client: unless a service is running, run %s",
+		humanize.Numbers(log.Limited()), cmdline.For(m.Name, "migrator node remove-limit").Code())
 }
 
 // assumeWritable: a server serves an ordinary session only within a quorum, so

@@ -76,6 +76,8 @@ type Want struct {
 	Offsets, ZKCommits bool
 	// Writes samples which partitions have producers that are not idempotent.
 	Writes bool
+	// Batch are the nodes of the open step, whose remote log metadata a gate may be waiting for.
+	Batch []int32
 	// Probes compares each broker with a sample of the cluster's metadata.
 	Probes bool
 	// Errors are the nodes whose server logs are searched for errors.

@@ -28,11 +28,11 @@ func (o *Observer) sampleRemoteLogs(ctx context.Context, s *facts.Snapshot, want
 	}
 	s.RemoteLogs = o.remoteLogs.answer(remoteLogsSource, o.deps.Now())
 	every := remoteLogsAtRest
-	if len(want.Machines) > 0 {
+	if len(want.Batch) > 0 {
 		every = remoteLogsEvery
 	}
 	o.remoteLogs.refresh(ctx, o, remoteLogsSource, every, offsetsLimit, func(ctx context.Context) (facts.RemoteLogs, error) {
-		return o.readRemoteLogs(ctx, partitions, want.Machines), nil
+		return o.readRemoteLogs(ctx, partitions, want.Batch), nil
 	})
 }
 
