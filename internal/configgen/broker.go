@@ -18,6 +18,8 @@ type InterBroker struct {
 	Protocol string // its security protocol
 	Carried  []Setting
 	Withheld []string // keys that are not carried, because their values identify one broker
+
+	TopicDefaults []Setting // of the broker's file; some are in Carried too
 }
 
 // FromBroker derives it from one broker's file, in any mode.
@@ -30,7 +32,7 @@ func FromBroker(file []byte) (InterBroker, error) {
 	if err != nil {
 		return InterBroker{}, err
 	}
-	ib := InterBroker{Listener: name, Protocol: protocol}
+	ib := InterBroker{Listener: name, Protocol: protocol, TopicDefaults: topicDefaultsOf(doc)}
 	taken := map[string]bool{}
 	for _, f := range families(name, protocol) {
 		for _, key := range doc.Keys() {

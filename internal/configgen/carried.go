@@ -29,13 +29,15 @@ func (f family) why(key string) (reason, source string) {
 	return f.reason, f.source
 }
 
-// families is the whole list of what is carried over. Everything else of a
+// families is what is carried over beside the topic defaults. Everything else of a
 // broker's file stays with the broker: vendor keys and client listeners keep a
 // controller from starting.
 func families(listener, protocol string) []family {
 	all := append(sharedFamilies(), evaluatedFamilies()...)
 	all = append(all, family{keys: []string{"security.providers"}, own: true,
 		reason: "without the brokers' security providers, Java may be unable to open the same keystores", source: "KAFKA-8669"},
+		family{keys: []string{quotaCallbackPrefix},
+			reason: "the controller enforces the quota on topic changes with this callback", source: "Kafka 3.9 QuotaFactory"},
 		family{keys: []string{linkTopic}, reason: "Confluent Server requires it on every node during the migration", source: "Confluent Server"})
 	if strings.HasPrefix(strings.ToUpper(protocol), "SASL_") {
 		all = append(all, family{keys: []string{"sasl.mechanism.inter.broker.protocol", "sasl.enabled.mechanisms", "sasl.kerberos.service.name",

@@ -33,6 +33,11 @@ func TestAControllerTakesWhatItWillDecide(t *testing.T) {
 		{"tiered topics may be created", "remote.log.storage.system.enable=true", "remote.log.storage.system.enable=true"},
 		{"and are compared with the brokers' retention", "remote.log.storage.system.enable= TRUE \nlog.retention.ms=2592000000", "log.retention.ms=2592000000"},
 		{"unclean elections stay as they are", "unclean.leader.election.enable=true", "unclean.leader.election.enable=true"},
+		{"a topic default", "log.cleanup.policy=compact", "log.cleanup.policy=compact"},
+		{"a topic default without the prefix", "message.max.bytes=5000000", "message.max.bytes=5000000"},
+		{"a topic default in another unit", "log.roll.hours=1", "log.roll.hours=1"},
+		{"the quota callback", "client.quota.callback.class=com.acme.Quota", "client.quota.callback.class=com.acme.Quota"},
+		{"and its configs", "client.quota.callback.static.produce=1", "client.quota.callback.static.produce=1"},
 		{"its policy comes along", "create.topic.policy.class.name=com.acme.Names", "create.topic.policy.class.name=com.acme.Names"},
 		{"a value that is empty is not an absent one", "super.users=", "super.users="},
 		{"a login over a token comes along", "security.inter.broker.protocol=SASL_SSL\nsasl.login.callback.handler.class=com.acme.Login", "sasl.login.callback.handler.class=com.acme.Login"},
@@ -50,11 +55,11 @@ func TestAControllerTakesWhatItWillDecide(t *testing.T) {
 }
 
 func TestAControllerTakesNothingElse(t *testing.T) {
-	broker := plainBroker + `log.retention.ms=1
+	broker := plainBroker + `log.cleaner.threads=2
 zookeeper.acme.dashboard=http://d
 confluent.license=x
 metric.reporters=com.acme.Reporter
-client.quota.callback.class=com.acme.Quota
+log.retention.hours=168
 sasl.login.callback.handler.class=com.acme.Login
 ssl.keystore.location=/b1.jks
 listener.name.external.ssl.keystore.location=/e.jks
@@ -62,7 +67,7 @@ advertised.listeners=PLAINTEXT://b1:9092
 broker.rack=a
 `
 	out := carriedFrom(t, broker)
-	for _, key := range []string{"log.retention.ms", "zookeeper.acme.dashboard", "confluent.license", "metric.reporters", "client.quota.callback.class",
+	for _, key := range []string{"log.cleaner.threads", "zookeeper.acme.dashboard", "confluent.license", "metric.reporters", "log.retention.hours",
 		"sasl.login.callback.handler.class", "ssl.keystore.location", "listener.name.external.ssl.keystore.location", "advertised.listeners", "broker.rack"} {
 		if value, ok := parsed(t, string(out.File)).Value(key); ok && value != "CONTROLLER://c1:9093" {
 			t.Errorf("the controller took over %s=%s", key, value)

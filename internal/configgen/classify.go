@@ -63,10 +63,12 @@ func Inherited(before, after, controller []byte) (keys []string) {
 	was, _ := FromBroker(before) // the files have been validated
 	is, _ := FromBroker(after)
 	own, _ := Values(controller)
-	for _, s := range slices.Concat(was.Carried, is.Carried) {
-		old, _ := last(was.Carried, s.Key)
-		edited, _ := last(is.Carried, s.Key)
-		outdated := own[s.Key] == old || s.Key == superUsersKey && union(own[s.Key], edited, ";") != own[s.Key]
+	oldValues, newValues := slices.Concat(was.Carried, was.TopicDefaults), slices.Concat(is.Carried, is.TopicDefaults)
+	for _, s := range slices.Concat(oldValues, newValues) {
+		old, _ := last(oldValues, s.Key)
+		edited, _ := last(newValues, s.Key)
+		standard := defaultOf(s.Key)
+		outdated := cmp.Or(own[s.Key], standard) == cmp.Or(old, standard) || s.Key == superUsersKey && union(own[s.Key], edited, ";") != own[s.Key]
 		if old != edited && outdated {
 			keys = append(keys, s.Key)
 		}

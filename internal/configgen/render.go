@@ -21,7 +21,7 @@ type Settings struct {
 	KafkaVersion     string // of the software, such as 3.9.2
 	MetadataVersion  string // the brokers' effective inter.broker.protocol.version
 	InterBroker      InterBroker
-	Dynamic          []Dynamic // in force for the broker whose file this is
+	Dynamic          []Dynamic // of the broker whose file this is, or that InterBroker comes from
 	ControllerKeys   []string  // that migrations.yaml sets on every controller
 	// Adopted corrects a file that an operator wrote, and keeps what makes its node work.
 	Adopted bool

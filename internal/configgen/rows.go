@@ -29,6 +29,8 @@ type row struct {
 	reason  string
 	source  string
 	comment string // marks a temporary line in the file
+
+	incidental bool // it depends on the cluster's topic defaults, so a rehearsal need not have set it
 }
 
 // input is what a row may look at.
@@ -137,7 +139,7 @@ func controllerKRaftMigrating(s Settings) []row {
 		row{op: opSet, key: "inter.broker.listener.name", value: func(in input) (string, error) { return in.settings.InterBroker.Listener, nil },
 			reason: "in hybrid mode, the controller connects to the brokers on this listener", source: "KAFKA-15670"},
 	)
-	return withTuning(slices.Concat(rows, dualWriteRows(s), carriedRows(s)), s)
+	return withTuning(withTopicDefaults(slices.Concat(rows, dualWriteRows(s), carriedRows(s)), s), s)
 }
 
 func dualWriteRows(s Settings) []row {

@@ -18,7 +18,7 @@ func Wanted(role cluster.Role, mode cluster.Mode, rendered []byte, s Settings, e
 		return nil, err
 	}
 	return slices.DeleteFunc(doc.Keys(), func(key string) bool {
-		asked := slices.ContainsFunc(rows, func(r row) bool { return r.op == opSet && r.key == key })
+		asked := slices.ContainsFunc(rows, func(r row) bool { return r.op == opSet && r.key == key && !r.incidental })
 		return !asked && !slices.ContainsFunc(extra, func(e Setting) bool { return e.Key == key })
 	}), nil
 }

@@ -38,7 +38,8 @@ func TestFirstRelease_PlanWithOtherFilesConflicts(t *testing.T) {
 		}
 	}
 	s := begin(t).approved(p).s
-	if got, sure := planner.Rerendered(s, migration(), snap, nil, nil); len(got) != len(controllers()) || !sure {
+	contents := func(string) ([]byte, error) { return []byte(firstReleaseFile(3001)), nil }
+	if got, sure := planner.Rerendered(s, migration(), snap, contents, nil); len(got) != len(controllers()) || !sure {
 		t.Errorf("conflicts %q, certain %t, want one for each controller and true", got, sure)
 	}
 }

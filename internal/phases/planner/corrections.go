@@ -11,6 +11,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/configdef"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
@@ -99,7 +100,8 @@ func notInEffect(keys []string, file []byte, effective []facts.Setting) (out []s
 		value := strings.TrimSpace(values[s.Name])
 		fromFile := s.Source == "static" || s.Source == "default"
 		comparable := fromFile && !s.Sensitive && !strings.Contains(value, "${")
-		if comparable && slices.Contains(keys, s.Name) && !configgen.Alike(value, s.Value) {
+		needed := slices.Contains(keys, s.Name) || value != "" && configdef.IsTopicDefault(s.Name)
+		if comparable && needed && !configgen.Alike(value, s.Value) {
 			out = append(out, s.Name)
 		}
 	}

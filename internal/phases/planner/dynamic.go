@@ -15,17 +15,22 @@ import (
 // Contents returns a stored file by its SHA-256.
 type Contents func(sha string) ([]byte, error)
 
-// dynamicConfigs returns the dynamic configs that a broker's new properties file must account for.
+// dynamicConfigs returns the dynamic configs that a node's new properties file must account for.
 // It returns none for a revert or for ZooKeeper mode, in which a broker reads them first. A file
 // that is already in KRaft mode stays unchanged unless the broker would lose a config at its next
-// start.
+// start. A controller's file for migration mode takes its topic defaults from one broker's.
 func (b *Builder) dynamicConfigs(n config.Node, mode cluster.Mode, current []byte) ([]configgen.Dynamic, error) {
-	if n.Role != cluster.Broker || mode == cluster.ZK || b.Back {
+	finalizes := n.Role == cluster.Controller && mode == cluster.KRaft
+	if finalizes || mode == cluster.ZK || b.Back {
 		return nil, nil
 	}
 	all, ok := b.In.Snapshot.Dynamic.Get()
 	if !ok {
 		return nil, fmt.Errorf("the brokers' dynamic configs are unknown: %s", b.In.Snapshot.Dynamic.Cause())
+	}
+	if n.Role == cluster.Controller {
+		shared, err := b.loadCommon()
+		return configgen.EffectiveDynamic(shared.model, all), err
 	}
 	found := configgen.EffectiveDynamic(n.ID, all)
 	if file, _ := b.In.Snapshot.Files[n.ID].Get(); file.Mode != cluster.KRaft {
@@ -40,6 +45,9 @@ func (b *Builder) dynamicConfigs(n config.Node, mode cluster.Mode, current []byt
 // writtenAs returns the dynamic configs from which an approved file was rendered. A running plan is
 // compared using these values, even if they have changed since.
 func writtenAs(step plan.Step, a plan.Action, contents Contents) ([]configgen.Dynamic, error) {
+	if step.Mode == cluster.KRaftMigrating {
+		return topicDefaultsAs(a, contents)
+	}
 	var out []configgen.Dynamic
 	for _, d := range step.Diffs {
 		for _, r := range d.Reasons {
@@ -63,6 +71,20 @@ func writtenAs(step plan.Step, a plan.Action, contents Contents) ([]configgen.Dy
 		out[i].Value, _ = doc.Value(out[i].Key)
 	}
 	return out, nil
+}
+
+// topicDefaultsAs returns all topic defaults of a controller's approved file, because its diff does
+// not name a dynamic one that the file already had.
+func topicDefaultsAs(a plan.Action, contents Contents) (out []configgen.Dynamic, err error) {
+	content, err := contents(a.After)
+	if err != nil {
+		return nil, err
+	}
+	written, err := configgen.TopicDefaultsIn(content)
+	for _, s := range written {
+		out = append(out, configgen.Dynamic{Key: s.Key, Value: s.Value})
+	}
+	return out, err
 }
 
 // Lossy lists the brokers that would lose a config, or fail to start, with the files that the

@@ -68,6 +68,9 @@ func (b *Builder) RenderWith(n config.Node, mode cluster.Mode, before string, cu
 	settings := shared.settings
 	settings.Dynamic, settings.Previous, settings.Adopted = dynamic, b.previous, key.adopted
 	settings.InUse, settings.Tuning = key.back, key.tuning
+	if b.In.asInRelease12 {
+		key.release12, settings = true, settings.AsInRelease12()
+	}
 	return b.In.Memo.render(key, n, current, settings)
 }
 
@@ -75,6 +78,7 @@ func (b *Builder) RenderWith(n config.Node, mode cluster.Mode, before string, cu
 type common struct {
 	settings    configgen.Settings
 	firstBroker string // SHA-256 of the file that supplied the inter-broker configs
+	model       int32  // the broker of that file
 }
 
 func (b *Builder) loadCommon() (common, error) {
@@ -90,8 +94,9 @@ func (b *Builder) loadCommon() (common, error) {
 	if err != nil {
 		return common{}, err
 	}
-	file, _ := b.In.Snapshot.Files[modelsFirst(m, b.In.Snapshot)[0].ID].Get()
-	b.common = &common{firstBroker: file.SHA256, settings: configgen.Settings{
+	model := modelsFirst(m, b.In.Snapshot)[0].ID
+	file, _ := b.In.Snapshot.Files[model].Get()
+	b.common = &common{firstBroker: file.SHA256, model: model, settings: configgen.Settings{
 		Quorum:           quorumOf(m),
 		ZooKeeperConnect: m.ZooKeeper.Connect, KafkaVersion: m.Bridge(), MetadataVersion: ibp, InterBroker: ib, ControllerKeys: m.ControllerKeys(),
 	}}

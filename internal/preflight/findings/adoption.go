@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/config"
+	"migrator/internal/kafka/configdef"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/planner"
 )
@@ -31,10 +32,12 @@ func checkUncorrectedConfigs(l *look) {
 	l.foundOnNodes(nodes, l.remedy(codeUncorrected))
 }
 
-// corrections returns the known differences. MIG467 reports an error.
+// corrections returns the known differences that could fail a login. MIG467 reports an error.
 func (l *look) corrections() []planner.Correction {
 	all, _ := planner.Corrections(l.s.Migration, l.s.Snapshot, nil)
-	return slices.DeleteFunc(all, func(c planner.Correction) bool { return !c.Differs() })
+	return slices.DeleteFunc(all, func(c planner.Correction) bool {
+		return len(slices.DeleteFunc(c.Keys, configdef.IsTopicDefault)) == 0
+	})
 }
 
 // superUsersOf returns the super.users that a controller will have. An adopted one keeps its own.

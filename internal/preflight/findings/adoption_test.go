@@ -16,6 +16,7 @@ func begunByHand(brokers, controller string) Survey {
 	s.Migration.Nodes = s.Migration.Nodes[:4]
 	s.Snapshot.API = map[int32]facts.Fact[facts.API]{3001: known(facts.API{DescribeQuorum: true, ZkMigrationReady: true})}
 	s.Snapshot.Log = known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StatePreMigration}})
+	s.Snapshot.Dynamic = known(map[string]map[string]*string{})
 	return s
 }
 
@@ -33,6 +34,9 @@ func TestAdoption_Findings(t *testing.T) {
 		{"a random cluster ID", randomID, "MIG306", Found, "revert"},
 		{"a correct controller", begunByHand("", ""), codeUncorrected, Clear, ""},
 		{"no authorizer", begunByHand(secured, ""), codeUncorrected, Found, authorizerKey},
+		{"no topic default", begunByHand("log.cleanup.policy=compact\n", ""), codeUncorrected, Found, "log.cleanup.policy"},
+		{"another topic default", begunByHand("log.roll.hours=168\n", "log.roll.hours=1\n"), codeUncorrected, Found, "log.roll.hours"},
+		{"Kafka's topic default", begunByHand("log.roll.hours=168\n", ""), codeUncorrected, Clear, ""},
 		{"another directory", begunByHand("", "log.dirs=/tmp/logs\n"), codeUncorrected, Unknown, "correct its log_dirs"},
 		{"settings move the directories", begunByHand("", "log.dirs=/first,/var/lib/kafka/metadata\n"), codeUncorrected, Unknown, "without its metadata log"},
 		{"another listener", begunByHand("", "controller.listener.names=CTL\n"), codeUncorrected, Unknown, "quorum.listener"},
