@@ -35,25 +35,11 @@ func (a argvFiles) whyUnwritten(ctx context.Context, at string, need int, compla
 	return complaint
 }
 
-// readOnly reads the options of the mount that holds the folder: the last one
-// of the longest path, as later mounts cover earlier ones.
+// readOnly reads the options of the mount that holds the folder.
 func (a argvFiles) readOnly(ctx context.Context, dir string) bool {
-	r, err := a.run(ctx, nil, MaxTail, "cat", "/proc/mounts")
-	if err != nil || r.exit != 0 {
-		return false
-	}
-	longest, readOnly := "", false
-	for line := range strings.Lines(string(r.stdout)) {
-		f := strings.Fields(line)
-		if len(f) < 4 {
-			continue
-		}
-		point := spaces.Replace(f[1])
-		if strings.HasPrefix(dir+"/", strings.TrimSuffix(point, "/")+"/") && len(point) >= len(longest) {
-			longest, readOnly = point, strings.HasPrefix(f[3]+",", "ro,")
-		}
-	}
-	return readOnly
+	r, err := a.run(ctx, nil, MaxTail, "cat", mountTable)
+	_, readOnly := mountOf(r.stdout, dir)
+	return err == nil && readOnly
 }
 
 // spaces are how the kernel writes them in /proc/mounts.

@@ -36,6 +36,8 @@ type files interface {
 	// rename puts a file in the place of another of the same folder. An error
 	// that is not ErrInDoubt says that it did not.
 	rename(ctx context.Context, from, to string) error
+	// mayReplace fails if the kernel would not let a rename replace a regular file. It changes nothing.
+	mayReplace(ctx context.Context, file string) error
 	// remove removes files; a missing one is no error.
 	remove(ctx context.Context, paths ...string) error
 }

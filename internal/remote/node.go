@@ -117,8 +117,8 @@ type Expect struct {
 type WriteOptions struct {
 	Expect Expect
 	Mode   fs.FileMode // of a new file; 0 means 0640
-	// BackupOnly ends the write after the backup, which needs the same permissions and attributes.
-	BackupOnly bool
+	// Trial only reports whether a write would fail. It ignores the data and Expect, and leaves nothing behind.
+	Trial bool
 	// Confirm runs immediately before the file is replaced, and its error cancels the write. It may be nil.
 	Confirm func(context.Context) error
 }

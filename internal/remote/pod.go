@@ -183,6 +183,9 @@ func (p *Pod) WriteFile(ctx context.Context, path string, data []byte, options W
 	if path != p.Kube().Properties {
 		return p.operations.WriteFile(ctx, path, data, options)
 	}
+	if options.Trial { // the file is in a Secret, which CheckDelivery tries
+		return nil
+	}
 	return markTransient(p.Kube().Replace(ctx, data, func(old []byte) (string, error) {
 		got := ""
 		if old != nil {

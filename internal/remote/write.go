@@ -25,7 +25,7 @@ type writing struct {
 }
 
 func writeFile(ctx context.Context, on files, path string, data []byte, options WriteOptions) error {
-	if options.Expect.Absent == (options.Expect.SHA256 != "") {
+	if !options.Trial && options.Expect.Absent == (options.Expect.SHA256 != "") {
 		return fmt.Errorf("write %s: either the expected content or its absence must be specified", path)
 	}
 	if len(data) > MaxFile {
@@ -50,6 +50,9 @@ func (w *writing) run(ctx context.Context) error {
 			return err
 		}
 	}
+	if w.options.Trial {
+		return w.try(ctx, found)
+	}
 	present, err := w.meets(ctx, found)
 	if err != nil {
 		return err
@@ -59,9 +62,6 @@ func (w *writing) run(ctx context.Context) error {
 		if err := w.keep(ctx, present, w.like(found)); err != nil {
 			return fmt.Errorf("back up: %w", err)
 		}
-	}
-	if w.options.BackupOnly {
-		return nil
 	}
 	looks, err := w.model(ctx, found)
 	if err != nil {
@@ -139,19 +139,24 @@ func asidePrefix(base string) string { return "." + base + ".migrator-" }
 
 // keep copies the original beside itself, once per content.
 func (w *writing) keep(ctx context.Context, present []byte, as model) error {
+	if exists, err := w.hasBackup(ctx, present); err != nil || exists {
+		return err
+	}
+	return w.place(ctx, BackupPath(w.target, Sum(present)), present, as)
+}
+
+// hasBackup fails if something else is in the place of the backup.
+func (w *writing) hasBackup(ctx context.Context, present []byte) (bool, error) {
 	backup := BackupPath(w.target, Sum(present))
 	old, err := lookAt(ctx, w.on, backup)
-	if err != nil {
-		return err
+	if err != nil || !old.exists {
+		return false, err
 	}
-	if old.exists {
-		kept, err := readWhole(ctx, w.on, backup, old)
-		if err == nil && Sum(kept) != Sum(present) {
-			err = fmt.Errorf("%s exists with different content: move it away", backup)
-		}
-		return err
+	kept, err := readWhole(ctx, w.on, backup, old)
+	if err == nil && Sum(kept) != Sum(present) {
+		err = fmt.Errorf("%s exists with different content: move it away", backup)
 	}
-	return w.place(ctx, backup, present, as)
+	return true, err
 }
 
 // place creates or replaces a file atomically, whatever it contains now.

@@ -1,10 +1,11 @@
 package execute
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -13,6 +14,7 @@ import (
 	"migrator/internal/engine/nodectl"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
+	"migrator/internal/remote/deliver"
 )
 
 // guardStop runs the checks that precede the stop action of a plan.
@@ -28,7 +30,7 @@ func (e *Executor) guardStop(ctx context.Context, t Task, node remote.Node, n co
 	case !canWait(t): // the broker is about to delete records
 		return nil
 	case t.Step.Starts(n.ID):
-		if err := requireReplaceable(ctx, t, node, n); err != nil {
+		if err := e.requireReplaceable(ctx, t, node, n); err != nil {
 			return err
 		}
 		return nodectl.RequireRestartable(ctx, e.m, node, n, t.Action.Argv)
@@ -37,23 +39,24 @@ func (e *Executor) guardStop(ctx context.Context, t Task, node remote.Node, n co
 	}
 }
 
-// requireReplaceable keeps a node running if its file could not be replaced, which making the backup
-// shows. A later try skips that, so that a slow host does not let every permit expire.
-func requireReplaceable(ctx context.Context, t Task, node remote.Node, n config.Node) error {
-	i := slices.IndexFunc(t.Step.Actions, func(a plan.Action) bool {
-		return a.Kind == plan.Write && *a.Node == n.ID && a.Before != "" && a.Before != a.After
+// trialValidity lets the next try of a stop skip the trial, so that a slow host does not let every permit expire.
+const trialValidity = time.Minute
+
+// requireReplaceable keeps a node running if its file could not be replaced.
+func (e *Executor) requireReplaceable(ctx context.Context, t Task, node remote.Node, n config.Node) error {
+	file, _ := t.Snapshot.Files[n.ID].Get()
+	writes := slices.ContainsFunc(t.Step.Actions, func(a plan.Action) bool {
+		return a.Kind == plan.Write && *a.Node == n.ID && a.After != cmp.Or(file.SHA256, a.Before)
 	})
-	if i < 0 || remote.KubeOf(node) != nil { // the file of a pod is in a Secret
+	trial := fmt.Sprint(n.ID, " ", file.SHA256)
+	last, _ := e.triedWrites.Load(trial)
+	if passed, _ := last.(time.Time); !writes || time.Since(passed) < trialValidity {
 		return nil
 	}
-	write := t.Step.Actions[i]
-	backup, err := node.Stat(ctx, remote.BackupPath(write.Path, write.Before))
-	if err == nil && !backup.Exists {
-		err = node.WriteFile(ctx, write.Path, nil, remote.WriteOptions{Expect: remote.Expect{SHA256: write.Before}, BackupOnly: true})
-	}
-	if err != nil && !errors.As(err, new(*remote.ChangedError)) { // the gates and the write decide about other content
+	if err := deliver.TryWrites(ctx, node, n); err != nil {
 		return fmt.Errorf("%w: the properties file of %s could not be replaced: %w", nodectl.ErrNotBegun, nodectl.Label(n), err)
 	}
+	e.triedWrites.Store(trial, time.Now())
 	return nil
 }
 

@@ -41,28 +41,33 @@ func TestRestart_NeedsFilesThatKafkaLoads(t *testing.T) {
 	}
 }
 
+// The backup exists, as after a revert. That once skipped the check.
 func TestStop_NeedsAFileThatCanBeReplaced(t *testing.T) {
 	content := []byte("a=1\n")
 	for name, tt := range map[string]struct {
-		forbidden, before string
-		refused, backedUp bool
+		forbidden, after, envFile string
+		refused                   bool
 	}{
-		"replaceable":         {"none", remote.Sum(content), false, true},
-		"read-only directory": {"mktemp", remote.Sum(content), true, false},
-		"already written":     {"mktemp", remote.Sum(nil), false, false},
+		"replaceable":         {"none", "new", "", false},
+		"read-only directory": {"mktemp", "new", "", true},
+		"no rename":           {"mv", "new", "", true},
+		"already written":     {"mktemp", remote.Sum(content), "", false},
+		"its env file":        {"none", "new", t.TempDir() + "/missing/kafka.env", true},
 	} {
 		path := t.TempDir() + "/server.properties"
-		if err := os.WriteFile(path, content, 0o600); err != nil {
+		if err := errors.Join(os.WriteFile(path, content, 0o600), os.WriteFile(remote.BackupPath(path, remote.Sum(content)), content, 0o600)); err != nil {
 			t.Fatal(err)
 		}
-		n := config.Node{Node: cluster.Node{ID: 1, Role: cluster.Broker}, Access: config.Access{Kind: config.Manual}}
+		n := config.Node{Node: cluster.Node{ID: 1, Role: cluster.Broker}, Access: config.Access{Kind: config.Manual}, Properties: path}
+		if tt.envFile != "" {
+			n.Deliver = &config.Deliver{EnvFile: tt.envFile}
+		}
 		node := remote.NewWrapper([]string{"sh", "-c", `[ "$1" != ` + tt.forbidden + ` ] && exec "$@"`, "sh"}, nil)
-		step := plan.Step{Actions: []plan.Action{{Kind: plan.Write, Node: &n.ID, Path: path, Before: tt.before, After: "new"}, {Kind: plan.Start, Node: &n.ID}}}
+		write := plan.Action{Kind: plan.Write, Node: &n.ID, Path: path, Before: remote.Sum(content), After: tt.after}
+		step := plan.Step{Actions: []plan.Action{write, {Kind: plan.Start, Node: &n.ID}}}
 		err := new(Executor).guardStop(t.Context(), Task{Step: step, Permit: new(permit.Permit)}, node, n)
-		now, _ := os.ReadFile(path)
-		_, missing := os.Stat(remote.BackupPath(path, remote.Sum(content)))
-		if errors.Is(err, nodectl.ErrNotBegun) != tt.refused || (missing == nil) != tt.backedUp || !slices.Equal(now, content) {
-			t.Errorf("%s: %v; backup: %v; content: %q", name, err, missing, now)
+		if now, _ := os.ReadFile(path); errors.Is(err, nodectl.ErrNotBegun) != tt.refused || !slices.Equal(now, content) {
+			t.Errorf("%s: %v; content: %q", name, err, now)
 		}
 	}
 }

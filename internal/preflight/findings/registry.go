@@ -56,7 +56,7 @@ func table() []row {
 			trailingBlanks, windowsLines, othersDisagree,
 			contradictoryListeners, interBrokerDisagrees, takenListenerNames, takenPorts, advertisedLocalhost, controlPlanes, boundToLoopback, refusedValues,
 			shorterSessions,
-			refusedFiles, refusedRenderings, unreadFiles,
+			refusedFiles, refusedRenderings, unreadFiles, unwritableFiles,
 		),
 		about("Storage and layout",
 			twoWaysToSayFolders, foldersTwice, severalFolders, sharedFolders, oldMetadataLogs, leftMetadataLogs, strayFolders, startupHazards, partitionsWithoutID,

@@ -242,6 +242,7 @@ func remedies(migration string) map[string]string {
 		"MIG463": removeDependency + " If a service should stop and start with the node, run systemctl add-wants NODE_UNIT SERVICE instead.",
 		"MIG464": removeDependency + " After= can stay.",
 		"MIG490": "Give the controllers volumeClaimTemplates, with Retain in persistentVolumeClaimRetentionPolicy. Waive this finding only if each pod is bound to the node that has its directory.",
+		"MIG475": "Let migrator create files in that directory, and rename them over the file. Remove an immutable attribute with chattr -i, remount the file system writable, or mount the directory instead of the file. If another tool must write the file, use manual access.",
 		"MIG465": "Make the StatefulSet's pods meet the namespace's policies and quotas. Until then, migrator does not restart them. Waive this finding only if the rule applies to migrator's user and not to the StatefulSet controller.",
 		"MIG485": durableRemedy(migration),
 		"MIG486": cluster.UnevenRacksRemedy,

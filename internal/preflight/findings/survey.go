@@ -100,6 +100,8 @@ type Machine struct {
 	Admission facts.Fact[bool]
 	// StartupHazards are the paths on which the next start would fail. It was read only if the node has a properties file.
 	StartupHazards facts.Fact[map[string]Hazard]
+	// Unwritable is why the node's files could not be replaced; empty in a known fact if they could.
+	Unwritable facts.Fact[string]
 	// Sweep is a stop that may end other nodes; nil where none was seen.
 	Sweep *Sweep
 	// Unusable are the programs of the node's commands that cannot be run there.

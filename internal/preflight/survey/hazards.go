@@ -2,12 +2,18 @@ package survey
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"maps"
+	"path"
 	"slices"
 
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
+	"migrator/internal/engine/nodectl"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote"
+	"migrator/internal/remote/deliver"
 	"migrator/internal/remote/noderead"
 )
 
@@ -17,6 +23,7 @@ func (l looker) readHazards(ctx context.Context, s findings.Survey, out *finding
 	if managed, _ := out.Managed.Get(); managed.Unit == nil || managed.Unit.Load == "loaded" {
 		out.Dependencies = fact(ctx, "systemd on "+l.node.Name(), func(ctx context.Context) (findings.Dependencies, error) { return l.dependencies(ctx, s.Migration) })
 	}
+	out.Unwritable = fact(ctx, "a trial write on "+l.node.Name(), l.unwritable)
 	if file, _ := s.Snapshot.Files[l.node.ID].Get(); file.Exists {
 		out.StartupHazards = fact(ctx, "the files of "+l.node.Name(), func(ctx context.Context) (map[string]findings.Hazard, error) {
 			return l.startupHazards(ctx, slices.Sorted(maps.Keys(out.Folders)))
@@ -25,6 +32,22 @@ func (l looker) readHazards(ctx context.Context, s findings.Survey, out *finding
 			out.Admission = fact(ctx, "a dry run of the pod of "+l.node.Name(), func(ctx context.Context) (bool, error) { return true, pod.CheckSuccessor(ctx) })
 		}
 	}
+}
+
+func (l looker) unwritable(ctx context.Context) (why string, err error) {
+	switch err := deliver.TryWrites(ctx, l.machine, l.node); {
+	case err == nil, errors.Is(err, fs.ErrNotExist) && !l.hasConfigDirectory(ctx): // other findings report that
+		return "", nil
+	case nodectl.IsTransient(err):
+		return "", err
+	default:
+		return sanitize.Cause(err.Error()), nil
+	}
+}
+
+func (l looker) hasConfigDirectory(ctx context.Context) bool {
+	info, err := l.machine.Stat(ctx, path.Dir(l.node.Properties))
+	return info.Exists || err != nil
 }
 
 func (l looker) dependencies(ctx context.Context, m config.Migration) (out findings.Dependencies, err error) {

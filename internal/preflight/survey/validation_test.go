@@ -135,7 +135,7 @@ func TestValidation_ChecksCurrentFiles(t *testing.T) {
 	}{
 		"invalid value":                   {map[int32]string{2: "log.retention.ms=0\n"}, "2 : " + rule},
 		"missing class":                   {map[int32]string{3: "principal.builder.class=com.acme.Builder\n"}, "3 : Invalid value com.acme.Builder for configuration principal.builder.class: Class com.acme.Builder could not be found."},
-		"placeholder in a regular config": {map[int32]string{1: "log.retention.ms=${env:KEEP}\n"}, "1 zk-migrating: ? it has placeholders in configs other than secrets"},
+		"placeholder in a regular config": {map[int32]string{1: "num.io.threads=${env:KEEP}\n"}, "1 zk-migrating: ? it has placeholders in configs other than secrets"},
 		"placeholder in a password":       {map[int32]string{1: "ssl.keystore.password=${vault:a:b}\nconfig.providers=vault\n"}, ""},
 	} {
 		s, _ := newValidationSurvey(t, c.more)

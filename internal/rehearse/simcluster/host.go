@@ -143,8 +143,8 @@ func (h host) Stat(ctx context.Context, name string) (info remote.Info, err erro
 }
 
 func (h host) WriteFile(ctx context.Context, name string, data []byte, o remote.WriteOptions) error {
-	if o.BackupOnly {
-		return h.send(ctx, request{name: "back-up-" + path.Base(name)}, func(n *node) error { n.keepCopy(); return nil })
+	if o.Trial {
+		return h.send(ctx, request{name: "try-" + path.Base(name)}, func(*node) error { return nil })
 	}
 	if err := cmp.Or(sleep.For(ctx, writeTime), o.Confirmed(ctx)); err != nil {
 		return err
