@@ -67,7 +67,8 @@ advertised.listeners=PLAINTEXT://b1:9092
 broker.rack=a
 `
 	out := carriedFrom(t, broker)
-	for _, key := range []string{"log.cleaner.threads", "zookeeper.acme.dashboard", "confluent.license", "metric.reporters", "log.retention.hours",
+	for _, key := range []string{"log.cleaner.threads", "zookeeper.acme.dashboard", "confluent.license", "metric.reporters",
+		"log.retention.hours",
 		"sasl.login.callback.handler.class", "ssl.keystore.location", "listener.name.external.ssl.keystore.location", "advertised.listeners", "broker.rack"} {
 		if value, ok := parsed(t, string(out.File)).Value(key); ok && value != "CONTROLLER://c1:9093" {
 			t.Errorf("the controller took over %s=%s", key, value)

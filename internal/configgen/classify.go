@@ -68,7 +68,8 @@ func Inherited(before, after, controller []byte) (keys []string) {
 		old, _ := last(oldValues, s.Key)
 		edited, _ := last(newValues, s.Key)
 		standard := defaultOf(s.Key)
-		outdated := cmp.Or(own[s.Key], standard) == cmp.Or(old, standard) || s.Key == superUsersKey && union(own[s.Key], edited, ";") != own[s.Key]
+		hasOld := cmp.Or(own[s.Key], standard) == cmp.Or(old, standard)
+		outdated := hasOld || s.Key == superUsersKey && union(own[s.Key], edited, ";") != own[s.Key]
 		if old != edited && outdated {
 			keys = append(keys, s.Key)
 		}

@@ -34,7 +34,8 @@ func TestCreateTopics_UsesTheBrokersTopicDefaults(t *testing.T) {
 			t.Errorf("CreateTopics reports %s=%s, want %s", key, config.MaybeValue(), want)
 		}
 	}
-	tiered := map[string]*string{"remote.storage.enable": new("true"), "cleanup.policy": new("delete"), "local.retention.ms": new("1209600000")}
+	tiered := map[string]*string{"remote.storage.enable": new("true"), "cleanup.policy": new("delete"),
+		"local.retention.ms": new("1209600000")}
 	responses, err := k.admin.ValidateCreateTopics(ctx, 1, 3, tiered, "tiered")
 	if r := responses["tiered"]; err != nil || r.Err != nil {
 		t.Errorf("the tiered topic is rejected: %v, %v: %s", err, r.Err, r.ErrMessage)

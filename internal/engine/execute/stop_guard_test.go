@@ -55,7 +55,8 @@ func TestStop_NeedsAFileThatCanBeReplaced(t *testing.T) {
 		"its env file":        {"none", "new", t.TempDir() + "/missing/kafka.env", true},
 	} {
 		path := t.TempDir() + "/server.properties"
-		if err := errors.Join(os.WriteFile(path, content, 0o600), os.WriteFile(remote.BackupPath(path, remote.Sum(content)), content, 0o600)); err != nil {
+		backup := remote.BackupPath(path, remote.Sum(content))
+		if err := errors.Join(os.WriteFile(path, content, 0o600), os.WriteFile(backup, content, 0o600)); err != nil {
 			t.Fatal(err)
 		}
 		n := config.Node{Node: cluster.Node{ID: 1, Role: cluster.Broker}, Access: config.Access{Kind: config.Manual}, Properties: path}
