@@ -102,7 +102,32 @@ func (e *Executor) setLogLevels(ctx context.Context, t Task) (Result, error) {
 		return Result{}, err
 	}
 	restore := t.Action.Kind == plan.RestoreLogLevels
-	failures, err := e.eachLogger(ctx, slices.Sorted(maps.Keys(levels)), func(ctx context.Context, client Loggers, id int32) error {
+	failures, err := e.applyLevels(ctx, levels, restore)
+	if restore && err == nil && failures != "" {
+		err = errors.New(failures)
+	}
+	return Result{Detail: withFailures(fmt.Sprintf("set %s on %d brokers", kafkaadmin.RequestLogger, len(levels)), failures)}, err
+}
+
+// SetRequestLogging does the same for some brokers, between the two actions. saved is Task.LogLevels.
+func (e *Executor) SetRequestLogging(ctx context.Context, saved string, on bool, brokers []int32) error {
+	if saved == "" {
+		return errors.New("this service has not raised the level of " + kafkaadmin.RequestLogger)
+	}
+	levels, err := e.savedLevels(Task{LogLevels: saved})
+	if err != nil {
+		return err
+	}
+	maps.DeleteFunc(levels, func(id int32, _ string) bool { return !slices.Contains(brokers, id) })
+	failures, err := e.applyLevels(ctx, levels, !on)
+	if failures != "" {
+		return errors.New("setting its level failed for " + failures)
+	}
+	return err
+}
+
+func (e *Executor) applyLevels(ctx context.Context, levels map[int32]string, restore bool) (failures string, err error) {
+	return e.eachLogger(ctx, slices.Sorted(maps.Keys(levels)), func(ctx context.Context, client Loggers, id int32) error {
 		if !restore {
 			return client.SetLevel(ctx, id, "INFO")
 		}
@@ -111,10 +136,6 @@ func (e *Executor) setLogLevels(ctx context.Context, t Task) (Result, error) {
 		}
 		return client.SetLevel(ctx, id, levels[id])
 	})
-	if restore && err == nil && failures != "" {
-		err = errors.New(failures)
-	}
-	return Result{Detail: withFailures(fmt.Sprintf("set %s on %d brokers", kafkaadmin.RequestLogger, len(levels)), failures)}, err
 }
 
 func withFailures(done, failures string) string {

@@ -15,6 +15,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote/startcheck"
 )
@@ -41,6 +42,9 @@ type Deps struct {
 	Preflight func(context.Context, config.Migration, facts.Snapshot) (facts.Preflight, error)
 	// Monitoring probes the metrics endpoints of the nodes.
 	Monitoring func(context.Context, config.Migration, facts.Snapshot) []facts.NodeMetrics
+	// SetRequestLogging turns the brokers' request loggers on or off during the watch for old clients.
+	// It is the executor's: only the reader of a log notices in time that it grows too fast.
+	SetRequestLogging func(ctx context.Context, on bool, brokers []int32) error
 
 	Log *slog.Logger     // nil discards
 	Now func() time.Time // nil is time.Now
@@ -184,8 +188,15 @@ func (o *Observer) Close() error {
 	if names := o.running.stop(closeWait); len(names) > 0 {
 		hung = fmt.Errorf("observe %s: still running: %v", o.m.Name, names)
 	}
-	if w := o.oldClients.Swap(nil); w != nil && hung == nil {
-		w.close()
+	if w := o.oldClients.Swap(nil); w != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), closeWait)
+		defer cancel()
+		if err := o.setRequestLogging(ctx, false, cluster.IDs(o.m.Inventory().Brokers)...); err != nil {
+			o.deps.Log.Warn("request loggers not turned off", "error", err)
+		}
+		if hung == nil {
+			w.close()
+		}
 	}
 	return errors.Join(hung, o.endStreams(), o.endMachines(), o.sources.close())
 }

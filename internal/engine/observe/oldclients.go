@@ -47,6 +47,7 @@ type brokerWatch struct {
 	unanswered  time.Time // the oldest probe that has not been seen
 	problem     error
 	requests    []noderead.Request // of the newest reading
+	logger      requestLogger
 }
 
 func (o *Observer) watchClients(ctx context.Context, s *facts.Snapshot, want Want) {
@@ -90,7 +91,7 @@ func (w *clientWatch) read(ctx context.Context, o *Observer, addresses map[int32
 			w.brokers[n.ID] = b
 			reads.Go(func() error {
 				defer panics.Contain(ctx)
-				b.problem = b.read(ctx, o, n, address)
+				b.problem = b.watch(ctx, o, n, address)
 				return nil
 			})
 		}
@@ -98,7 +99,9 @@ func (w *clientWatch) read(ctx context.Context, o *Observer, addresses map[int32
 	err := reads.Wait()
 	now := o.deps.Now()
 	out := facts.OldClients{Watched: map[int32]time.Duration{}, Blind: map[int32]string{}}
-	maps.DeleteFunc(w.clients, func(_ [2]string, c facts.OldClient) bool { return now.Sub(c.Last) > o.m.WatchClients })
+	// Once a logger is off, silence does not show that a client has been upgraded.
+	complete := !slices.ContainsFunc(slices.Collect(maps.Values(w.brokers)), func(b *brokerWatch) bool { return b.logger.stopped != nil })
+	maps.DeleteFunc(w.clients, func(_ [2]string, c facts.OldClient) bool { return complete && now.Sub(c.Last) > o.m.WatchClients })
 	for id, b := range w.brokers {
 		if _, live := addresses[id]; !live {
 			continue
@@ -123,7 +126,6 @@ func (w *clientWatch) read(ctx context.Context, o *Observer, addresses map[int32
 
 // read takes in the log, and sends the probe that the next reading looks for.
 func (b *brokerWatch) read(ctx context.Context, o *Observer, n config.Node, address string) (err error) {
-	b.requests = nil
 	if b.log == nil {
 		host, err := o.machine(n)
 		if err == nil {
@@ -133,15 +135,16 @@ func (b *brokerWatch) read(ctx context.Context, o *Observer, n config.Node, addr
 			return err
 		}
 	}
-	if b.requests, err = b.log.Poll(ctx); err != nil {
+	b.requests, err = b.log.Poll(ctx)
+	if b.logger.logged += b.log.TakeSize(); err != nil {
 		err = errors.Join(err, b.log.Close())
-		*b = brokerWatch{requests: b.requests}
+		*b = brokerWatch{requests: b.requests, logger: b.logger}
 		return err
 	}
 	now := o.deps.Now()
 	switch {
 	case slices.ContainsFunc(b.requests, func(r noderead.Request) bool { return r.ClientID == kafkaread.ProbeClientID }):
-		b.first, b.last, b.unanswered = cmp.Or(b.first, now), now, now
+		b.first, b.last, b.unanswered, b.logger.heard = cmp.Or(b.first, now), now, now, now
 	case b.unanswered.IsZero():
 		b.unanswered = now
 	case now.Sub(b.unanswered) > probeOverdue:

@@ -21,8 +21,10 @@ var noOldClientsGate = availability(NoOldClients, "MIG188", "No client has used 
 // oldClientsMaxAge covers a reading of a thousand request logs.
 const oldClientsMaxAge = 2 * time.Minute
 
+const upgradeOldClients = "Upgrade the named clients, or configure a newer Kafka version in them, as with Sarama's Version setting."
+
 func judgeNoOldClients(l *look) {
-	l.todo = advice{action: "Upgrade the named clients, or configure a newer Kafka version in them, as with Sarama's Version setting. To let them fail, override this gate."}
+	l.todo = advice{action: upgradeOldClients + " To let them fail, override this gate."}
 	seen, ok := useAged(l, "the clients' request versions", l.v.Snapshot.OldClients, ageRule{limit: max(l.v.Settings.MaxFactAge, oldClientsMaxAge), afterEffect: true})
 	if !ok {
 		return
@@ -41,8 +43,11 @@ func judgeNoOldClients(l *look) {
 			watched = min(watched, since)
 		case api.Series != cluster.Series4:
 			l.bad(n.Name(), "the request log of %s shows nothing: %s", n.Name(), cmp.Or(seen.Blind[n.ID], "the broker is not running"))
+			again := "To watch again, run " + cmdline.For(l.migration(), "migrator migration abandon").Code() + " and approve the plan again."
+			l.todo = advice{action: upgradeOldClients + " " + again + " To let them fail, override this gate."}
 			if len(seen.Clients) == 0 {
-				l.todo = advice{action: "Add the file to which kafka.request.logger writes to the broker's `logs`. If Kafka denies migrator's requests, grant it DescribeConfigs and AlterConfigs on the cluster. If the broker has restarted, run " + cmdline.For(l.migration(), "migrator migration abandon").Code() + " and approve the plan again. To continue without the check, override this gate."}
+				l.todo = advice{action: "Add the file to which kafka.request.logger writes to the broker's `logs`. If Kafka denies migrator's requests, grant it DescribeConfigs and AlterConfigs on the cluster. " +
+					again + " To continue without the check, override this gate."}
 			}
 		}
 	}

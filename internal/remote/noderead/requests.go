@@ -17,6 +17,7 @@ import (
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
+	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/remote"
 )
 
@@ -66,6 +67,9 @@ func ParseRequest(line []byte) (Request, bool) {
 // maxRequests bounds the distinct requests that one poll keeps.
 const maxRequests = 5000
 
+// MaxRequestBytes is how much old clients may write to one broker's request log during a watch.
+const MaxRequestBytes = 16 << 20
+
 // RequestLog follows a broker's request log from the moment it is opened. One goroutine uses it.
 type RequestLog struct {
 	host    remote.Node
@@ -74,6 +78,7 @@ type RequestLog struct {
 
 	mu    sync.Mutex
 	seen  map[Request]bool
+	size  int // see TakeSize
 	ended error
 }
 
@@ -121,16 +126,29 @@ func (r *RequestLog) add(line []byte) {
 	request, ok := ParseRequest(line)
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if bytes.Contains(line, deprecatedMark) && request.ClientID != kafkaread.ProbeClientID { // also a line that was cut
+		r.size += len(line)
+	}
 	if ok && len(r.seen) < maxRequests {
 		r.seen[request] = true
 	}
 }
 
+// TakeSize returns how many bytes of old clients' requests were read since its last call.
+func (r *RequestLog) TakeSize() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	size := r.size
+	r.size = 0
+	return size
+}
+
 // Poll returns the distinct requests since the last poll. After an error, lines may be missing.
+// It does not chase a file that grows faster than it can be read.
 func (r *RequestLog) Poll(ctx context.Context) ([]Request, error) {
 	for i := range r.cursors {
 		at := &r.cursors[i]
-		for more := true; more; {
+		for more := true; more && r.size <= MaxRequestBytes; { // with files, no other goroutine adds lines
 			tailed, err := r.host.Tail(ctx, at.Path, at.Cursor)
 			if err == nil && tailed.Lost {
 				err = fmt.Errorf("%s was rotated before it was read", at.Path)

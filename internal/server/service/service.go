@@ -155,7 +155,10 @@ func (s *Service) open(m config.Migration, member *fleet.Member, predecessor *or
 	if r.executor, err = execute.New(m, s.store.Blobs(), execute.Deps{Client: r.canary, ZNodes: r.driver.Session, Backup: backup}); err != nil {
 		return nil, fmt.Errorf("migration %s: %w", m.Name, err)
 	}
-	r.observer, err = observe.New(m, observe.Deps{Canary: r.canary.Stats, Preflight: new(preflight.Watch).Look, Monitoring: survey.ProbeMetrics, Log: o.Log})
+	r.observer, err = observe.New(m, observe.Deps{Canary: r.canary.Stats, Preflight: new(preflight.Watch).Look, Log: o.Log,
+		Monitoring: survey.ProbeMetrics, SetRequestLogging: func(ctx context.Context, on bool, brokers []int32) error {
+			return r.executor.SetRequestLogging(ctx, r.machine.WatchedLogLevels(), on, brokers)
+		}})
 	if err != nil {
 		r.executor.Close()
 		return nil, fmt.Errorf("migration %s: %w", m.Name, err)
@@ -208,7 +211,7 @@ func (r *running) close() error {
 		return nil // connected by somebody else
 	}
 	r.driver.Close()
-	r.executor.Close()
+	defer r.executor.Close() // the observer uses it to turn the request loggers off
 	return r.observer.Close()
 }
 
