@@ -13,11 +13,9 @@ import (
 func TestCreateTopics_UsesTheBrokersTopicDefaults(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	const storage = "org.apache.kafka.server.log.remote.storage."
-	c := startCluster(t, lab.Options{ExtraBroker: []string{"log.cleanup.policy=compact", "message.max.bytes=5000000",
-		"remote.log.storage.system.enable=true", "remote.log.metadata.manager.listener.name=PLAINTEXT",
-		"remote.log.storage.manager.class.name=" + storage + "NoOpRemoteStorageManager",
-		"remote.log.metadata.manager.class.name=" + storage + "NoOpRemoteLogMetadataManager"}})
+	// Kafka's release has no storage plugin. Only the controller validates the topic, and it needs none.
+	c := startCluster(t, lab.Options{ExtraBroker: []string{"log.cleanup.policy=compact", "message.max.bytes=5000000"},
+		ExtraController: []string{"remote.log.storage.system.enable=true"}})
 	k := &retentionChecker{t: t, c: c, admin: adminOf(t, c)}
 	k.set("log.retention.ms", "2592000000")
 	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "10s", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "3m"})
