@@ -7,10 +7,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"migrator/internal/remote/sshtest"
 )
 
 func eachTrialNode(t *testing.T, test func(*testing.T, files)) {
 	eachFiles(t, test)
+	t.Run("SSH", func(t *testing.T) { test(t, sshNode(t, sshtest.Start(t, "127.0.0.2")).on) })
 	t.Run("BusyBox", func(t *testing.T) {
 		test(t, argvFiles{on: process{prefix: []string{"sh", "-c", `[ "$1" = rmdir ] && exec busybox "$@"; exec "$@"`, "sh"}}})
 	})
