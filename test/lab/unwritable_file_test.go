@@ -1,15 +1,13 @@
 package lab_test
 
 import (
-	"encoding/json"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
-	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -38,14 +36,10 @@ func TestImmutableFile_BlocksPreflightAndTheStop(t *testing.T) {
 	op.drive(5*time.Minute, complete(cluster.Initial))
 	before := op.starts(c.BrokerIDs())
 	chattr("+i")
-	op.drive(3*time.Minute, func(s status.Status) bool {
-		text, _ := json.Marshal(s)
-		return strings.Contains(string(text), "immutable")
-	})
-	_, shown, _ := op.run("status", op.name)
-	t.Log(shown)
+	op.blockedBy(plan.Roll, "could not be replaced", "immutable")
 	op.startedSince(before, 0)
 	chattr("-i")
+	op.must("retry", op.name)
 	op.drive(8*time.Minute, complete(cluster.Load))
 	op.startedSince(before, 1)
 }
