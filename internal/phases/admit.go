@@ -72,6 +72,12 @@ func RestsBeforeTakeover(s record.State) bool {
 	return begun && !s.Did(string(cluster.Load)) && (s.Run == nil || s.Blocked != nil || Paused(s))
 }
 
+// WatchesPlaceholder also covers the restarts of load, whose restoration depends on the hold.
+func WatchesPlaceholder(s record.State) bool {
+	step, _ := s.OpenStep()
+	return RestsBeforeTakeover(s) || step.Rule == plan.ZooKeeperCtlLast && step.Mode == cluster.ZKMigrating
+}
+
 // AwaitsAdmission reports that a step is open, but has no node down and no action under way.
 func AwaitsAdmission(s record.State) bool {
 	step, open := s.OpenStep()

@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
@@ -58,10 +60,28 @@ func controllerUnavailable(in *Input) bool {
 }
 
 func describeCutOff(in *Input, p Problem, first gates.Impairment) Problem {
+	if i := slices.IndexFunc(p.Nodes, in.Snapshot.MissedTakeover); i >= 0 {
+		return describeMissedTakeover(in, p, p.Nodes[i])
+	}
 	p.Headline = nodesAre(in, p.Nodes) + " running, but cut off from the active controller."
 	p.Cause = humanize.Sentences(p.Cause, "Such a broker gets no metadata changes and cannot change an ISR.")
 	p.Gates = gates.CutOffBroker.Gates()
 	return p.running("Find the cause with %s. Check the network, the certificates and the credentials between the broker and the controller. Do not restart healthy brokers.", logsAct(in, first.Broker))
+}
+
+func describeMissedTakeover(in *Input, p Problem, id int32) Problem {
+	p.Nodes, p.Gates = []int32{id}, gates.CutOffBroker.Gates()
+	p.Headline = nodesAre(in, p.Nodes) + " running in ZooKeeper mode under a KRaft controller."
+	p.Cause = "it ignores that controller, so its partitions can have two leaders, and the records that it accepts with acks=1 can be lost"
+	if len(phases.Strays(in.State, in.Snapshot, in.Inventory)) > 0 {
+		return p.askingForPlan(in)
+	}
+	if _, edited := in.changedFile(id); edited && in.State.Expected()[id] != "" {
+		p.Action = "Restore its properties file, which " + cmdline.For(in.Name, "migrator node file --node %v", id).Code() + " prints. The status then offers its restart."
+		return p
+	}
+	p.Action = fmt.Sprintf("Restart broker %d in migration mode now.", id)
+	return p.offeringRestart(in, id)
 }
 
 func describeMissingLogins(in *Input, p Problem, first gates.Impairment) Problem {

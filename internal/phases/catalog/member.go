@@ -53,6 +53,13 @@ func RestartWithFlag() Step {
 	return step
 }
 
+// RestartIntoMigration returns the restart of a broker that Kafka has taken over in plain ZooKeeper mode.
+// It has no ISR gates: the broker cannot rejoin an ISR before, and loses records while it runs.
+func RestartIntoMigration() Step {
+	before := []string{gates.BatchFile, gates.SettingsKnown, gates.QuorumFormed, gates.Ensemble, gates.HolderKRaft}
+	return roll("restart", cluster.Broker, cluster.ZKMigrating, plan.NoRule, before, "run `migrator revert`")
+}
+
 // AfterRestarts returns the step that ends a rolling restart, and separates it from the next one.
 func AfterRestarts(of Step, dualWrite bool) plan.Step {
 	if of.Role == cluster.Broker {

@@ -12,6 +12,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -27,9 +28,12 @@ func BuildRestart(in Inputs, s record.State, ids []int32, stored Contents) (Buil
 		return Built{}, err
 	}
 	flagless := gates.FlagOnlyInFile(in.Snapshot, in.Migration.Inventory().Controllers)
-	if dualWrite && len(lists.Without(ids, flagless)) == 0 {
+	switch {
+	case dualWrite && len(lists.Without(ids, flagless)) == 0:
 		ids, err = flagless, b.restartWithFlag(flagless)
-	} else {
+	case dualWrite && len(ids) == 1 && in.Snapshot.MissedTakeover(ids[0]):
+		err = b.restartIntoMigration(ids[0], s)
+	default:
 		err = b.restartByMode(ids, s, stored, dualWrite)
 	}
 	if err != nil {
@@ -52,6 +56,19 @@ func (b *Builder) restartWithFlag(ids []int32) error {
 		b.only[id] = true
 	}
 	return b.Roll(catalog.RestartWithFlag(), b.unchanged)
+}
+
+// restartIntoMigration gives a broker the file and the Kafka version of the plan load.
+func (b *Builder) restartIntoMigration(id int32, s record.State) error {
+	n, file, err := b.acceptedFile(id, s)
+	switch {
+	case err != nil:
+		return err
+	case file.Mode == cluster.KRaft:
+		return wrongMode(n, cluster.ZK)
+	}
+	b.only, b.In.Plan.Installs = map[int32]bool{id: true}, cluster.Bridge
+	return b.Roll(catalog.RestartIntoMigration(), b.Render)
 }
 
 func (b *Builder) restartByMode(ids []int32, s record.State, stored Contents, dualWrite bool) error {
@@ -120,23 +137,40 @@ func (b *Builder) dualWriting() (bool, error) {
 
 // restartable returns the mode in which a node runs and would start again.
 func (b *Builder) restartable(id int32, s record.State) (config.Node, cluster.Mode, error) {
+	n, file, err := b.acceptedFile(id, s)
+	mode, _ := b.In.Snapshot.Mode(n.Node).Get()
+	switch {
+	case err != nil:
+		return n, "", err
+	case b.In.Snapshot.MissedTakeover(id):
+		command := cmdline.For(b.In.Migration.Name, "migrator node restart --node %v", id).Code()
+		return n, "", fmt.Errorf("%s runs in ZooKeeper mode under a KRaft controller: run %s first", n.Name(), command)
+	case file.Mode != mode:
+		return n, "", wrongMode(n, mode)
+	}
+	return n, mode, cmp.Or(requireStartable(n, file.Content), b.requireDynamicConfigs(n, file))
+}
+
+func wrongMode(n config.Node, running cluster.Mode) error {
+	return fmt.Errorf("%s runs in %s mode, but its properties file is not for that mode: restore the file first", n.Name(), running)
+}
+
+// acceptedFile returns the file of a responding node, unless it has an edit that needs acceptance.
+func (b *Builder) acceptedFile(id int32, s record.State) (n config.Node, file facts.File, err error) {
 	n, listed := b.In.Migration.Node(id)
-	mode, responds := b.In.Snapshot.Mode(n.Node).Get()
 	file, read := b.In.Snapshot.Files[id].Get()
 	expected, watched := s.Expected()[id]
 	switch {
 	case !listed:
-		return n, "", fmt.Errorf("node %d is not in migrations.yaml, or is lost", id)
-	case !responds:
-		return n, "", fmt.Errorf("%s does not respond: follow %s to bring it back", n.Name(), cmdline.For(b.In.Migration.Name, "migrator status").Code())
+		err = fmt.Errorf("node %d is not in migrations.yaml, or is lost", id)
+	case !b.In.Snapshot.Mode(n.Node).Known():
+		err = fmt.Errorf("%s does not respond: follow %s to bring it back", n.Name(), cmdline.For(b.In.Migration.Name, "migrator status").Code())
 	case !read:
-		return n, "", fmt.Errorf("%s of %s cannot be read: %s", n.Properties, n.Name(), b.In.Snapshot.Files[id].Cause())
+		err = fmt.Errorf("%s of %s cannot be read: %s", n.Properties, n.Name(), b.In.Snapshot.Files[id].Cause())
 	case watched && file.SHA256 != expected:
-		return n, "", fmt.Errorf("the properties file of %s was edited: run %s first", n.Name(), cmdline.For(b.In.Migration.Name, "migrator node accept").Code())
-	case file.Mode != mode:
-		return n, "", fmt.Errorf("%s runs in %s mode, but its properties file is not for that mode: restore the file first", n.Name(), mode)
+		err = fmt.Errorf("the properties file of %s was edited: run %s first", n.Name(), cmdline.For(b.In.Migration.Name, "migrator node accept").Code())
 	}
-	return n, mode, cmp.Or(requireStartable(n, file.Content), b.requireDynamicConfigs(n, file))
+	return n, file, err
 }
 
 // unchanged keeps a node's file. The step still writes it, because that delivers it to a container or pod.

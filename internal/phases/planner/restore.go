@@ -134,9 +134,9 @@ func (b restoreBuilder) requireReversible(step plan.Step) error {
 
 // mayHaveMigrated follows Kafka, which begins once each broker has registered, even if it has exited since.
 func (b restoreBuilder) mayHaveMigrated(ids []int32) bool {
-	holder, known := b.In.Snapshot.Holder.Fresh(b.state.Run.LastEffect).Get()
-	log, read := b.In.Snapshot.Log.Fresh(b.state.Run.LastEffect).Get()
-	_, later := b.state.Rolled(b.failed)
-	registered := !read || slices.ContainsFunc(ids, func(id int32) bool { return log.Image.Brokers[id].Incarnation != "" })
-	return !known || holder.KRaft() || b.state.Run.Plan.Migrates() && len(later) == 0 && registered
+	snap, since := b.In.Snapshot, b.state.Run.LastEffect
+	holder, known := snap.Holder.Fresh(since).Get()
+	held, _ := snap.Placeholder.Fresh(since).Get()
+	waits := held || snap.Log.Fresh(since).Known() && snap.AwaitsRegistration(ids)
+	return !known || holder.KRaft() || !waits
 }

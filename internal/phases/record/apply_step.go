@@ -127,7 +127,7 @@ func (s *State) effect(step plan.Step, a plan.Action, blob string, at time.Time)
 
 // wrote remembers a file's content, and what the way back will need of it.
 func (s *State) wrote(step plan.Step, a plan.Action) {
-	if s.Restarting() && !s.Restoring() { // the file is unchanged
+	if s.Restarting() && !s.Restoring() && a.Before == a.After {
 		return
 	}
 	s.Nodes.update(*a.Node, func(n *Node) { n.File, n.Wrote, n.Returned = a.After, true, false })

@@ -1,6 +1,7 @@
 package simcluster
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -60,9 +61,20 @@ func (c *Cluster) prepare() {
 			return
 		}
 		c.claim()
+		c.auditTakeover()
 		c.zk.epoch++
 		c.in(c.copyTime+c.silentReads(), func(c *Cluster) { c.copied(leading, epoch) })
 	})
+}
+
+// auditTakeover finds a broker whose registration is that of an earlier process. On Kafka 3.9.2,
+// it kept leading its partitions beside their new leaders.
+func (c *Cluster) auditTakeover() {
+	for _, n := range c.brokers() {
+		if n.inMode(cluster.ZK) && c.quorum.brokers[n.ID] != nil {
+			c.rules.disaster(fmt.Sprintf("Kafka took over while broker %d ran in ZooKeeper mode", n.ID))
+		}
+	}
 }
 
 func (c *Cluster) copied(leading int, epoch int32) {
