@@ -62,12 +62,8 @@ func afterFinalization(e gates.Edit, file facts.File, snap facts.Snapshot) gates
 
 // Outdates reports that the running or the suspended plan was built from an edited file's old content.
 func Outdates(s record.State, edits []record.Edit) bool {
-	runs := []*record.Run{s.Run}
-	if s.Suspended != nil {
-		runs = append(runs, s.Suspended.Run)
-	}
-	return slices.ContainsFunc(runs, func(run *record.Run) bool {
-		return run != nil && slices.ContainsFunc(run.Plan.Steps, func(step plan.Step) bool {
+	return slices.ContainsFunc(s.Unfinished(), func(run *record.Run) bool {
+		return slices.ContainsFunc(run.Plan.Steps, func(step plan.Step) bool {
 			writes := func(e record.Edit) bool { return step.Writes(e.Node) != "" || step.Kind == plan.Provision }
 			return run.Done[step.ID].IsZero() && slices.ContainsFunc(edits, writes)
 		})
@@ -76,9 +72,7 @@ func Outdates(s record.State, edits []record.Edit) bool {
 
 // MustFinish reports that the running or the suspended plan would not be offered again if it ended early.
 func MustFinish(s record.State) bool {
-	if s.Suspended != nil {
-		s.Run = s.Suspended.Run
-	}
+	s.Run = s.MainRun()
 	reverts := s.Runs(plan.RevertRole)
 	return reverts || s.Finalizing() && !s.Uncommitted()
 }

@@ -71,7 +71,8 @@ func failsByItself(s record.State, step plan.Step, in Situation) bool {
 func mayHaveChanged(s record.State, step plan.Step, id int32) bool {
 	return slices.ContainsFunc(step.Actions, func(a plan.Action) bool {
 		st := s.Run.Actions[a.ID]
-		changes := a.Kind == plan.Install || a.Kind == plan.Write && a.Before != a.After
+		newFile := a.Before != a.After || s.Nodes[id].TriesEdit(a)
+		changes := a.Kind == plan.Install || a.Kind == plan.Write && newFile
 		return changes && *a.Node == id && (st.Succeeded() || a.Kind == plan.Install && st.Uncertain())
 	})
 }
@@ -110,6 +111,10 @@ func blockAfterRestoration(d Decision, s record.State, in Situation) Decision {
 	names := fmt.Sprintf("%s %s", humanize.Plural(len(r.Nodes), string(n.Role), string(n.Role)+"s"), humanize.Numbers(r.Nodes))
 	headline := humanize.Capitalize(names) + humanize.Plural(len(r.Nodes), " failed after the change, and was restored.", " failed after the change, and were restored.")
 	state := "The previous properties file and Kafka version are running again"
+	if slices.ContainsFunc(r.Nodes, func(id int32) bool { return s.Nodes[id].EditUndone }) {
+		state = "The properties file from before the accepted edit is running again. A retry repeats the edit: " +
+			"to correct it instead, edit the file and run " + cmdline.For(in.Migration, "migrator node accept").Code()
+	}
 	if !r.Complete {
 		headline, state = "The restoration of "+names+" was ended early.", "The step's changes may be partly undone"
 	}

@@ -86,3 +86,22 @@ func (op *operator) approveNodePlan(kind string, flags ...string) {
 	}
 	op.must(append(command, "--digest", digest[1])...)
 }
+
+func TestRestart_RestoresABrokerWhoseEditNamesAMissingClass(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	c := startCluster(t, lab.Options{Brokers: 2})
+	op := newOperator(t, c, payments())
+	originals := op.files(c.BrokerIDs())
+	op.drive(4*time.Minute, complete(cluster.Load))
+	before := op.files(c.BrokerIDs())[1]
+	write(t, c.PropertiesPath(1), before+"metric.reporters=com.example.MissingReporter\n")
+	op.awaitCondition(status.FileEdited)
+	op.approveNodePlan("accept")
+	op.approveNodePlan("restart", "--node", "1")
+	if s := op.awaitRestoration(1); op.files(c.BrokerIDs())[1] != before || !strings.Contains(s.Story.Why, "before the accepted edit") {
+		t.Errorf("broker 1 has another file than before, or the status does not say so: %+v", s.Story)
+	}
+	op.must("migration", "abandon", op.name)
+	op.goesBack(cluster.Initial, originals)
+}

@@ -2,6 +2,7 @@ package lab_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -23,9 +24,14 @@ func TestLoad_RestartsARestoredControllerFirst(t *testing.T) {
 	originals := op.files(c.BrokerIDs())
 	started := op.drive(4*time.Minute, func(s status.Status) bool { return len(s.BrokersIn(cluster.ZKMigrating)) == 1 })
 	restored := started.BrokersIn(cluster.ZKMigrating)[0]
+	if _, err := c.WaitLog(t.Context(), restored, "server.log", regexp.MustCompile("Successfully registered broker")); err != nil {
+		t.Fatal(err)
+	}
 	op.killNode(fmt.Sprint(restored))
 	op.awaitRestoration(restored)
-	op.editAndAccept("num.io.threads=5")
+	write(t, c.PropertiesPath(restored), originals[restored]+"num.io.threads=5\n")
+	op.awaitCondition(status.FileEdited)
+	op.approveNodePlan("accept")
 	op.must("retry", op.name)
 	other := slices.DeleteFunc(c.BrokerIDs(), func(id int32) bool { return id == restored })[0]
 	op.approveNodePlan("restart", "--node", fmt.Sprint(other)) // the restored broker becomes the controller
@@ -42,13 +48,12 @@ func TestLoad_RestartsARestoredControllerFirst(t *testing.T) {
 	// An operator starts the last broker in migration mode, and returns it to its previous file.
 	op.untilModes(cluster.ZKMigrating, 1)
 	op.rests()
-	edited := op.files([]int32{other})[other]
 	added := slices.DeleteFunc(strings.SplitAfter(op.files([]int32{restored})[restored], "\n"), func(line string) bool {
 		return strings.Contains(originals[restored], line)
 	})
-	op.restartWithFile(other, edited+strings.Join(added, ""))
+	op.restartWithFile(other, originals[other]+strings.Join(added, ""))
 	op.until("the takeover", 2*time.Minute, func() bool { return strings.Contains(string(op.znode("/controller").Data), `"version":2,"brokerid":300`) })
-	op.restartWithFile(other, edited)
+	op.restartWithFile(other, originals[other])
 	op.until("the status offers the restart", 2*time.Minute, func() bool {
 		s := op.status()
 		id, _ := s.OfferedRestart()

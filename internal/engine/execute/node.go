@@ -110,6 +110,7 @@ func failedSinceGates(t Task, n config.Node) bool {
 // write puts the approved content in place of exactly the file the plan was
 // made from. A file that already has the content is left alone.
 func (e *Executor) write(ctx context.Context, t Task, n config.Node, node remote.Node) (Result, error) {
+	t.Action.Before = t.Nodes[n.ID].Replaces(t.Action)
 	data, err := e.blobs.Get(t.Action.After)
 	if err != nil {
 		return Result{}, fmt.Errorf("content for %s on %s: %w", t.Action.Path, nodectl.Label(n), err)

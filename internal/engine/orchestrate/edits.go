@@ -63,7 +63,7 @@ func endedPlans(migration string, s record.State, edits []record.Edit) (warnings
 			warning = "This ends the restoration."
 		}
 		warnings = append(warnings, warning)
-		s.Run, s.Suspended = s.Suspended.Run, nil
+		s.Run, s.Suspended = s.MainRun(), nil
 	}
 	if phases.Outdates(s, edits) {
 		warnings = append(warnings, "This ends the plan "+s.Run.Plan.Called()+", which was built from the previous file. Its remaining steps need a new approval.")

@@ -84,7 +84,9 @@ func TestStatus_OffersTheRestartOfABrokerThatMissedTheTakeover(t *testing.T) {
 			t.Fatalf("%s: %+v", s.Severity, s.Story)
 		}
 		f.node("restart", 1)
-		f.expect("the end of the restart", func(s status.Status) bool { return s.Plan.Name != plan.NodeRestart && f.c.BrokersServeIn(cluster.ZKMigrating) })
+		f.expect("the end of the restart", func(s status.Status) bool {
+			return s.Plan.Name != plan.NodeRestart && f.c.BrokersServeIn(cluster.ZKMigrating)
+		})
 		f.give(orchestrate.Resume)
 		f.reachUnblocked(isOffered("hybrid"))
 		f.revert(cluster.Initial)

@@ -33,10 +33,7 @@ func (c *commander) skip(r request) error {
 // revertPlan returns the catalog plan for a revert target. While a pre-migration plan is running,
 // there are no controllers to stop, so a revert to initial means a downgrade.
 func (j *recorder) revertPlan(to cluster.Phase) (catalog.Plan, error) {
-	run := j.state.Run
-	if j.state.Suspended != nil {
-		run = j.state.Suspended.Run
-	}
+	run := j.state.MainRun()
 	upgrading := run != nil && run.Plan.Of != "" && run.Plan.Of != plan.Adoption
 	switch {
 	case to == plan.FormerSoftware, to == cluster.Initial && upgrading && run.Plan.Phase == cluster.Initial:

@@ -22,6 +22,7 @@ import (
 // BuildRestart makes the plan that restarts nodes with their current files, the controllers first.
 func BuildRestart(in Inputs, s record.State, ids []int32, stored Contents) (Built, error) {
 	in.Plan = catalog.Plan{Name: plan.NodeRestart, From: s.Phase, To: s.Phase, OnDemand: true}
+	in.Nodes = s.Nodes
 	b := Builder{In: in, Contents: map[string][]byte{}}
 	dualWrite, err := b.dualWriting()
 	if err != nil {
@@ -182,7 +183,8 @@ func (b *Builder) unchanged(n config.Node, _ cluster.Mode) (before, after string
 // editedFreely reports a file that no plan has written, and that may have changed since its node started.
 func (b *Builder) editedFreely(id int32, s record.State) bool {
 	file, _ := b.In.Snapshot.Files[id].Get()
-	return !s.Nodes[id].Wrote && (s.Phase == cluster.Initial || file.SHA256 != s.Nodes[id].File)
+	unwatched := s.Phase == cluster.Initial && s.Nodes[id].BeforeEdit == ""
+	return !s.Nodes[id].Wrote && (unwatched || file.SHA256 != s.Nodes[id].File)
 }
 
 // requirePinnedKeys applies the rule of `node accept` to a file that needs no acceptance.

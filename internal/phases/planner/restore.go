@@ -20,8 +20,8 @@ import (
 // whyNotUndoable explains why no node of a step can be restored. It is empty if the facts decide.
 func whyNotUndoable(p plan.Plan, step plan.Step) string {
 	switch {
-	case step.Kind != plan.Roll, !p.Is(plan.ForwardRole, plan.RevertRole), p.Adopts():
-		return "only a rolling restart of a migration, an upgrade or a revert can be undone"
+	case step.Kind != plan.Roll, !p.Is(plan.ForwardRole, plan.RevertRole) && p.Of != plan.NodeRestart, p.Adopts():
+		return "only a rolling restart of a migration, an upgrade, a revert or node-restart can be undone"
 	case catalog.Irreversible(p.Called()):
 		return "the plan " + p.Called() + " cannot be undone"
 	case p.Revert && p.Of == "" && step.Mode == cluster.ZK:
@@ -33,7 +33,11 @@ func whyNotUndoable(p plan.Plan, step plan.Step) string {
 }
 
 func (b *Builder) restores(p plan.Plan) bool {
-	return b.In.Migration.Roll.Restores() && slices.ContainsFunc(p.Steps, func(step plan.Step) bool { return whyNotUndoable(p, step) == "" })
+	edited := func(id int32) bool { return b.In.Nodes[id].BeforeEdit != "" }
+	return b.In.Migration.Roll.Restores() && slices.ContainsFunc(p.Steps, func(step plan.Step) bool {
+		changes := p.Of != plan.NodeRestart || slices.ContainsFunc(step.Batch, edited)
+		return changes && whyNotUndoable(p, step) == ""
+	})
 }
 
 type restoreBuilder struct {
@@ -113,9 +117,29 @@ func (b restoreBuilder) previousFile(n config.Node) (facts.File, error) {
 	if err != nil {
 		return now, fmt.Errorf("the previous properties file of %s: %w", n.Name(), err)
 	}
-	file := facts.File{Exists: true, SHA256: write.Before, Content: content}
+	if unedited, ran := b.beforeEdit(n, write, content); ran {
+		content = unedited
+	} else if write.Before == write.After && len(b.failed.Installs()) == 0 {
+		return now, fmt.Errorf("%s is not known to have run with the file from before its edit", n.Name())
+	}
+	file := facts.File{Exists: true, SHA256: Hash(content), Content: content}
 	file.Mode, err = configgen.Mode(content, n.Role)
 	return file, cmp.Or(err, b.requireDynamicConfigs(n, file))
+}
+
+// beforeEdit returns the file that a node was running with, if its step has tried an accepted edit. A
+// broker's own configs must confirm that file, because an older one could shorten its retention.
+func (b restoreBuilder) beforeEdit(n config.Node, write plan.Action, edited []byte) (file []byte, ran bool) {
+	known := b.state.Nodes[n.ID]
+	file, err := b.stored(known.BeforeEdit)
+	if err != nil || !known.TriesEdit(write) {
+		return nil, false
+	}
+	if n.Role == cluster.Broker {
+		return file, b.state.Run.Baseline.InForce.RanWith(n.ID, file, edited)
+	}
+	pinned, err := configgen.Endangering(file, edited) // the edit of a manual finalization cannot be undone
+	return file, err == nil && len(pinned) == 0
 }
 
 // requireReversible rejects a restoration across a point of no return.

@@ -211,8 +211,10 @@ func (s *State) approve(a Approved, e Event) {
 		s.endTemporaryOverrides()
 	}
 	s.Cleanup = nil
-	if s.Suspended = nil; a.Plan.Is(plan.NodeRole) {
+	if a.Plan.Is(plan.NodeRole) {
 		s.suspend(a)
+	} else {
+		s.Suspended = nil
 	}
 	s.Run = &Run{Plan: a.Plan, Approved: e.Time, Actor: e.Actor, NotPreferred: a.NotPreferred,
 		Approvers: a.First.Approvers(Approver{e.Actor, e.Body.From, e.Body.Grant}),

@@ -127,6 +127,7 @@ func (s *State) effect(step plan.Step, a plan.Action, blob string, at time.Time)
 
 // wrote remembers a file's content, and what the way back will need of it.
 func (s *State) wrote(step plan.Step, a plan.Action) {
+	s.Nodes.update(*a.Node, func(n *Node) { n.followEdit(a, s.Restoring()) })
 	if s.Restarting() && !s.Restoring() && a.Before == a.After {
 		return
 	}

@@ -23,6 +23,26 @@ type Suspended struct {
 	// PausedBy is set if the pause was for this cluster alone.
 	PausedBy *string
 	Short    map[string]int
+	// Outer is what Run itself has interrupted, if a restoration interrupts a restart.
+	Outer *Suspended
+}
+
+// Unfinished returns the running plan, followed by the suspended ones in the order in which they continue.
+func (s State) Unfinished() []*Run {
+	runs := []*Run{s.Run}
+	for held := s.Suspended; held != nil; held = held.Outer {
+		runs = append(runs, held.Run)
+	}
+	return slices.DeleteFunc(runs, func(run *Run) bool { return run == nil })
+}
+
+// MainRun is the running plan, or the one that continues after all node plans. It may be nil.
+func (s State) MainRun() *Run {
+	run := s.Run
+	for held := s.Suspended; held != nil; held = held.Outer {
+		run = held.Run
+	}
+	return run
 }
 
 // Member is the broker that the running plan adds, replaces or removes, or nil.
@@ -35,7 +55,7 @@ func (s State) Member() *plan.Member {
 
 // suspend precedes the approval of a node plan.
 func (s *State) suspend(a Approved) {
-	s.Suspended = &Suspended{Run: s.Run, Paused: s.Paused, Short: s.Short}
+	s.Suspended = &Suspended{Run: s.Run, Paused: s.Paused, Short: s.Short, Outer: s.Suspended}
 	// The other blocks follow from the facts, and are raised again if they still apply.
 	if b := s.Blocked; b != nil && b.Gate == "" && b.Ends != EndsWithPhase && b.Ends != EndsWithMembers {
 		s.Suspended.Blocked = b
@@ -65,7 +85,7 @@ func (s *State) resume(at time.Time) {
 	if was.PausedBy != nil {
 		s.FleetPause, s.PausedBy = false, *was.PausedBy
 	}
-	s.Suspended, s.Run, s.Blocked, s.Paused = nil, was.Run, was.Blocked, s.Paused || was.Paused
+	s.Suspended, s.Run, s.Blocked, s.Paused = was.Outer, was.Run, was.Blocked, s.Paused || was.Paused
 	s.Short = was.Short
 	if *s = s.clone(); s.Run != nil {
 		s.Run.ResumedAt, s.Run.LastEffect = at, at // its gates need facts from after the interruption

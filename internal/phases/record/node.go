@@ -22,6 +22,10 @@ type Node struct {
 	Reverted *plan.Member
 	// BeforeEdit is the file before an accepted edit, until the node has restarted.
 	BeforeEdit string
+	// Unedited and Edited are the node's files without and with its last accepted edits. EditUndone is true
+	// from the restoration that has returned to the former until the next write.
+	Unedited, Edited Edit
+	EditUndone       bool
 
 	// Software is the version that migrator has installed. It is empty while an installation has
 	// begun without success, which Installed tells from none at all.

@@ -164,6 +164,9 @@ func (n *node) inMode(modes ...cluster.Mode) bool {
 	return slices.Contains(modes, n.proc.mode)
 }
 
+// MissingClass makes a node exit at startup if its properties file names it.
+const MissingClass = "com.example.MissingReporter"
+
 // launch makes a process out of the file as it is now.
 func (n *node) launch(c *Cluster) {
 	c.serial++
@@ -187,6 +190,9 @@ func (n *node) launch(c *Cluster) {
 	}
 	if t := n.tolerates; err == nil && t != nil && (t.version != n.software || !bytes.Equal(t.file, n.file.data)) {
 		err = errors.New(RejectedChange)
+	}
+	if err == nil && bytes.Contains(p.file, []byte(MissingClass)) {
+		err = errors.New("java.lang.ClassNotFoundException: " + MissingClass)
 	}
 	if err == nil && n.broken {
 		err = errors.New("fatal error during startup")

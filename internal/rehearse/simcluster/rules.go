@@ -64,7 +64,7 @@ func (c *Cluster) Effects() []Effect {
 type story struct {
 	read      int // entries
 	approved  record.Approved
-	suspended *record.Approved
+	suspended []record.Approved
 	actions   map[string]told // by step and action
 	drills    []facts.Drill
 	soak      *record.Soak
@@ -89,13 +89,13 @@ func (s *story) hear(entries []journal.Entry) error {
 		}
 		switch b := event.Body; event.Kind {
 		case record.KindApproved:
-			if s.suspended = nil; b.Approved.Plan.Is(plan.NodeRole) {
-				s.suspended = new(s.approved)
+			if s.suspended = append(slices.Clip(s.suspended), s.approved); !b.Approved.Plan.Is(plan.NodeRole) {
+				s.suspended = nil
 			}
 			s.approved, s.actions = *b.Approved, map[string]told{}
 		case record.KindPlanDone, record.KindPlanVoid:
-			if s.suspended != nil {
-				s.approved, s.suspended = *s.suspended, nil
+			if last := len(s.suspended) - 1; last >= 0 {
+				s.approved, s.suspended = s.suspended[last], s.suspended[:last]
 			}
 		case record.KindOpened:
 			s.approved.Plan, _ = s.approved.Plan.Join(b.Opened.Step, b.Opened.With) // asApproved reports the actions of a rejected batch
