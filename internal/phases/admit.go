@@ -31,7 +31,7 @@ func admit(s record.State, step plan.Step, in Situation, now time.Time) string {
 		return why
 	case gatesWaived(s, step):
 		return ""
-	case !in.Judgement.Set(WatchSet).Passing:
+	case !in.Judgement.Set(WatchSet).Passing && !onlyBringsBack(s, step, in):
 		return waitingFor(in, WatchSet)
 	case !in.Judgement.Set(before).Passed():
 		return waitingFor(in, before)
@@ -39,6 +39,12 @@ func admit(s record.State, step plan.Step, in Situation, now time.Time) string {
 		return fmt.Sprintf("the last poll began %s ago; waiting for the next one", humanize.Duration(age))
 	}
 	return ""
+}
+
+// onlyBringsBack reports a step of a node plan whose nodes are all down. It takes nothing from the cluster,
+// so it need not wait for facts about other hosts. An alarm still blocks it, and Fence requires the lock.
+func onlyBringsBack(s record.State, step plan.Step, in Situation) bool {
+	return s.Runs(plan.NodeRole) && step.Kind == plan.Roll && !anyServes(step.Batch, in.Snapshot, in.Inventory)
 }
 
 // Interruption returns what an operator or the service has asked for that keeps new work from

@@ -129,15 +129,19 @@ func blockAfterRestoration(d Decision, s record.State, in Situation) Decision {
 
 // admissionGates leaves out the gates that protect a serving node if a restoration finds its nodes down.
 func admissionGates(s record.State, step plan.Step, before []string, snap facts.Snapshot, inv cluster.Inventory) []string {
-	serves := func(id int32) bool {
-		n, _ := inv.Node(id)
-		running, known := snap.Running[id].Get()
-		return (running || !known) && (n.Role == cluster.Controller || !gates.Down(snap, id))
-	}
-	if !s.Restoring() || slices.ContainsFunc(step.Batch, serves) {
+	if !s.Restoring() || anyServes(step.Batch, snap, inv) {
 		return before
 	}
 	return lists.Without(before, catalog.ProtectsServingNodes())
+}
+
+// anyServes is false only if each node is known to be down.
+func anyServes(ids []int32, snap facts.Snapshot, inv cluster.Inventory) bool {
+	return slices.ContainsFunc(ids, func(id int32) bool {
+		n, _ := inv.Node(id)
+		running, known := snap.Running[id].Get()
+		return (running || !known) && (n.Role == cluster.Controller || !gates.Down(snap, id))
+	})
 }
 
 // StepIsFailing reports that the open step is blocked, or that a gate after it has found a fault in a node.

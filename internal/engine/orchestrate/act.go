@@ -79,10 +79,11 @@ func (x *runner) act(ctx context.Context, d phases.Decision) bool {
 	return true
 }
 
-// onlyStarts replaces the actions of a plan that conflicts with the configuration by the starts of
-// the nodes that it has stopped. An interrupted drill is such a start.
+// onlyStarts replaces the actions of a plan that conflicts with the configuration, or that cannot be
+// journaled, by the starts of the nodes that it has stopped. An interrupted drill is such a start.
 func (x *runner) onlyStarts(d phases.Decision) phases.Decision {
-	if d.Verb != phases.Act || d.Restore || x.eval.planConflict() == "" {
+	continues := x.eval.planConflict() == "" && (x.rec.broken == nil || x.bringsBack(d))
+	if d.Verb != phases.Act || d.Restore || continues {
 		return d
 	}
 	down := x.rec.state.StoppedByUs()
@@ -197,10 +198,12 @@ func (x *runner) record(ctx context.Context, p performed) {
 			return // it stays in doubt, for whichever service holds the lock next
 		}
 	}
+	x.rec.backlog.open = true // the action has begun, and a start may depend on its outcome
+	defer func() { x.rec.backlog.open = false }()
 	if p.removal {
 		x.recordRemoval(p)
 	}
-	if x.rec.broken != nil || x.rec.state.Run == nil {
+	if closed(x.rec.halted) || x.rec.state.Run == nil {
 		return
 	}
 	step, ok := x.rec.state.Run.Plan.Step(p.step)

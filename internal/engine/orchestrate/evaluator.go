@@ -30,7 +30,6 @@ type evaluator struct {
 	memory       gates.Memory
 	evaluatedSeq uint64 // the state.Seq for which Judgement was computed
 	offer        offer
-	restoration  planner.Built // of Situation.Restoration
 	progress     progress
 	meter        restartorder.Meter
 	pulse        quorum.Pulse

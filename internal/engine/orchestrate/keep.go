@@ -18,10 +18,12 @@ const keepAction = "backup-znodes"
 
 // keepZnodes begins the backup before a plan's first step and says whether it is
 // under way. One that fails is logged and holds nothing back. The plan initial
-// saves the znodes by a step of its own.
+// saves the znodes by a step of its own, and a restoration must not wait.
 func (x *runner) keepZnodes(ctx context.Context) bool {
 	run := x.rec.state.Run
-	if x.deps.KeepZnodes == nil || len(run.Done) > 0 || x.rec.state.Onward || !run.Plan.Revert && run.Plan.Phase == cluster.Initial {
+	exempt := x.rec.state.Restoring() || !run.Plan.Revert && run.Plan.Phase == cluster.Initial
+	needless := len(run.Done) > 0 || x.rec.state.Onward
+	if x.deps.KeepZnodes == nil || needless || exempt {
 		return false
 	}
 	this := fmt.Sprintf("%d %s", x.rec.state.Attempt, run.Plan.Digest)

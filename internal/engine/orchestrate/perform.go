@@ -8,6 +8,7 @@ import (
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
 	"migrator/internal/phases/restartorder"
 )
@@ -15,7 +16,10 @@ import (
 // perform carries out one decision. It answers true when the state changed and
 // there may be more to decide at once.
 func (x *runner) perform(ctx context.Context, d phases.Decision) bool {
-	if x.rec.broken != nil {
+	x.rec.flush()
+	x.rec.backlog.open = x.bringsBack(d)
+	defer func() { x.rec.backlog.open = false }()
+	if x.rec.broken != nil && !x.rec.backlog.open {
 		return false
 	}
 	switch d.Verb {
@@ -32,8 +36,8 @@ func (x *runner) perform(ctx context.Context, d phases.Decision) bool {
 		}
 		b := d.Blocked
 		return x.rec.append(record.KindBlocked, service, record.Body{Blocked: &b})
-	case phases.Restore:
-		return x.approve(&x.eval.restoration, Command{Actor: service})
+	case phases.Restore: // its files are stored already
+		return x.approve(&planner.Built{Plan: *d.Offer}, Command{Actor: service})
 	case phases.Lift:
 		return x.rec.append(record.KindLifted, service, record.Body{})
 	case phases.Open:

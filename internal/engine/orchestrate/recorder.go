@@ -21,19 +21,20 @@ type recorder struct {
 	inv           cluster.Inventory // inventory of live
 	clock         phases.Clock      // the soak clock, which runs ahead of its last entry
 	checkpointSeq uint64            // the last entry that the checkpoint covers
-	broken        error             // the journal cannot be written, so nothing more is executed
+	broken        error             // the journal cannot be written, so only nodes that are down are brought back
 	brokenAt      time.Time
+	backlog       backlog
 	halted        <-chan struct{}
 }
 
 // append writes one entry and applies it to the state. If the journal cannot be written, execution
-// stops permanently, because no action may run without being recorded.
+// stops permanently, except for the entries that bring a node back.
 func (j *recorder) append(kind record.Kind, actor string, body record.Body) bool {
 	if closed(j.halted) {
 		j.broken = errHalted
 	}
 	if j.broken != nil {
-		return false
+		return j.keep(kind, actor, body)
 	}
 	// A durable entry that cannot be replayed would fail every later start.
 	var next record.State
@@ -43,7 +44,7 @@ func (j *recorder) append(kind record.Kind, actor string, body record.Body) bool
 	})
 	if err != nil {
 		j.fail(fmt.Errorf("append to the journal: %w", err))
-		return false
+		return j.keep(kind, actor, body)
 	}
 	same := slices.Equal(j.state.LostNodes(), next.LostNodes())
 	if j.state = next; !same {
@@ -93,7 +94,7 @@ func (j *recorder) logEntry(kind record.Kind, seq uint64, b record.Body) {
 
 func (j *recorder) fail(err error) {
 	j.broken, j.brokenAt = errors.Join(j.broken, err), j.deps.Now()
-	j.deps.Log.Error("the journal is unusable; no further action runs", "cluster", j.cfg.Name, "error", err.Error())
+	j.deps.Log.Error("the journal is unusable; only nodes that are down are brought back", "cluster", j.cfg.Name, "error", err.Error())
 }
 
 // service is the actor that is recorded for automatic actions.

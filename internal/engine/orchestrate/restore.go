@@ -23,7 +23,7 @@ func (e *evaluator) judgeRestoration() {
 		return
 	}
 	built, err := e.buildRestoration()
-	if e.restoration = built; err != nil {
+	if err != nil {
 		e.Restoration.WhyNot = err.Error()
 		return
 	}

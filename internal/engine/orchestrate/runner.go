@@ -106,10 +106,12 @@ func (x *runner) decide(ctx context.Context) {
 // migrator stopped is still down, or only an operator can bring it back.
 func (x *runner) safe() bool {
 	s := x.rec.state
+	continues := x.rec.broken == nil || x.bringsBack(x.decision)
 	unfinished := len(x.rec.toBringBack()) > 0 || s.Drilling() || x.finishesSection()
 	lacksLock := x.eval.seen && !x.eval.lock.Owned(s, x.eval.Judgement)
 	idle := s.Blocked != nil || !unfinished || lacksLock
-	noActionFollows := x.rec.broken != nil || idle && x.decision.Verb != phases.Act
+	stalled := !continues && len(x.rec.toBringBack()) == 0
+	noActionFollows := stalled || idle && x.decision.Verb != phases.Act
 	return len(x.busy) == 0 && noActionFollows
 }
 

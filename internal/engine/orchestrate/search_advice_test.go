@@ -128,6 +128,8 @@ func (r *searchRun) followCommand(st status.Status, act status.Act) bool {
 		return r.override(after("--gate"))
 	case is("migrator node add"), is("migrator node replace"), is("migrator node remove"), is("migrator node restart"):
 		return r.changeNode(after("node"), node("--node"))
+	case is("migrator node restore") && r.store.HasRefused(): // the journal has lost a restoration
+		return (&fixture{t: r.t, m: r.active.m}).tryRestore() == nil
 	case is("migrator node file"):
 		r.restoreRecordedFile(st, node("--node"))
 	case is("sim start"):

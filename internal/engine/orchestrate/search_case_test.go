@@ -329,6 +329,7 @@ func (r *searchRun) repair(c searchCase) {
 		return
 	}
 	r.note("repair")
+	r.freeJournal()
 	if r.scenario.critical && r.c.ApplicationHangs() {
 		if st := r.status(); len(st.BrokersIn(cluster.KRaft)) > 1 || !warnsOfApplication(st) {
 			r.c.Violate(simcluster.RuleProgress, "a critical group hangs, but the roll has continued or there is no warning: %s", st.Detail)

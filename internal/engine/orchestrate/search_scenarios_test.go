@@ -135,6 +135,8 @@ func restorationScenarios() []*scenario {
 		{name: "restore-load", plan: plan.NodeRestore, kind: plan.Roll, exitsIn: "load", only: interruptions, options: simcluster.Options{Procedure: config.Documented, Hooks: true}},
 		{name: "restore-batch", plan: plan.NodeRestore, kind: plan.Roll, exitsIn: "hybrid", only: interruptions, options: simcluster.Options{Brokers: 6, ByRack: true, Hooks: true}},
 		{name: "restore-revert", plan: plan.NodeRestore, kind: plan.Roll, exitsIn: backToInitial, only: interruptions, revertAt: isOffered("dual-write")},
+		{name: "restore-edit", plan: plan.NodeRestore, kind: plan.Roll, exitsIn: plan.NodeRestart, only: interruptions,
+			options: simcluster.Options{Hooks: true, Soak: time.Minute}},
 		{name: "restore-software", plan: plan.NodeRestore, kind: plan.Roll, exitsIn: catalog.Software, only: "kill sigterm takeover pause", options: simcluster.Options{From: "3.6.2", Manager: simcluster.Systemd}},
 	}
 }
@@ -196,7 +198,7 @@ func (s *scenario) prepared(t *testing.T) checkpoint {
 func (s *scenario) prepare(t *testing.T) {
 	o := s.options
 	// A slow poll halves the cost of a case, and leaves room for events during a poll.
-	o.Seed, o.Reading, o.Soak, o.FailedElections = 1, 900*time.Millisecond, 10*time.Second, 20
+	o.Seed, o.Reading, o.Soak, o.FailedElections = 1, 900*time.Millisecond, cmp.Or(o.Soak, 10*time.Second), 20
 	if o.Topics == nil {
 		o.Topics = []simcluster.Topic{{Name: "orders", Partitions: 3, Replicas: 3, MinISR: 2}}
 	}
@@ -249,6 +251,14 @@ func (s *scenario) prepare(t *testing.T) {
 		case s.member != nil && soaks(st):
 			s.member(c, 4)
 			(&fixture{t: t, m: r.active.m}).node(strings.TrimPrefix(s.plan, "node-"), 4)
+		case s.exitsIn == plan.NodeRestart && soaks(st):
+			operator := &fixture{t: t, m: r.active.m}
+			c.RejectChanges(1)
+			c.EditLine(1, "num.partitions=7")
+			r.wait(3 * time.Second)
+			operator.node("accept", 1)
+			c.AcceptEdits()
+			operator.node("restart", 1)
 		case s.kind == "" && isOffered(s.plan)(st):
 			capture()
 		case st.RunStatus == status.NeedsApproval:

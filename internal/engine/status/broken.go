@@ -37,7 +37,11 @@ func (f Failure) problem() Problem {
 		c.Headline = "An internal error has stopped this migration."
 		c.Action = "Restart the service; it resumes from the journal. Report the stack trace in the service log as a bug."
 	}
-	if len(f.Stopped) > 0 {
+	switch {
+	case len(f.Stopped) == 0:
+	case f.Kind == JournalUnwritable:
+		c.Action += fmt.Sprintf(" migrator still tries to start the nodes that it has stopped: %v.", f.Stopped)
+	default:
 		c.Action += fmt.Sprintf(" Until then, these nodes may remain stopped: %v.", f.Stopped)
 	}
 	return c

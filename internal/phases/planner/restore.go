@@ -108,7 +108,7 @@ func (b restoreBuilder) previousFile(n config.Node) (facts.File, error) {
 	switch {
 	case !read:
 		return now, fmt.Errorf("the properties file of %s cannot be read", n.Name())
-	case now.SHA256 != write.After && now.SHA256 != write.Before:
+	case !now.Exists, !slices.Contains([]string{write.After, write.Before, b.state.Nodes[n.ID].BeforeEdit}, now.SHA256):
 		return now, fmt.Errorf("the properties file of %s was edited", n.Name())
 	case emptied: // in a ZooKeeper mode, the broker would start without its records
 		return now, fmt.Errorf("a log directory of %s has no meta.properties", n.Name())

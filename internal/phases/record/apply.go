@@ -242,6 +242,7 @@ func (s *State) approve(a Approved, e Event) {
 	for id, sha := range a.Files {
 		s.Nodes.update(id, func(n *Node) { n.File = sha })
 	}
+	s.beginRestoration()
 }
 
 // with applies f to a body that must be there.

@@ -41,6 +41,19 @@ func (s State) Judged(step plan.Step) []int32 {
 	return slices.DeleteFunc(slices.Clone(step.Batch), func(id int32) bool { return s.skips(step, id) })
 }
 
+// beginRestoration expects the files that its plan has found and checked. One may be restored already,
+// by a service that could not write its journal.
+func (s *State) beginRestoration() {
+	if !s.Restoring() {
+		return
+	}
+	for _, a := range s.Run.Plan.Steps[0].Actions {
+		if a.Kind == plan.Write {
+			s.Nodes.update(*a.Node, func(n *Node) { n.File = a.Before })
+		}
+	}
+}
+
 // endRestoration adds the restored nodes to those of the suspended step.
 func (s *State) endRestoration(complete bool) {
 	if !s.Restoring() || s.Run.LastEffect.IsZero() {

@@ -144,8 +144,23 @@ func (l *Life) check(t execute.Task) error {
 	if err := r.journal.hear(entries); err != nil {
 		return err
 	}
-	r.judge(l.c, t, r.journal.actions[key], looked)
+	told := r.journal.actions[key]
+	if store, ok := l.record.(*Store); ok && store.HasRefused() && l.c.needsNoIntent(t, told) {
+		r.effects = append(r.effects, Effect{At: l.c.now, Step: t.Step.ID, Action: t.Action, Try: t.Try})
+		return nil
+	}
+	r.judge(l.c, t, told, looked)
 	return nil
+}
+
+// needsNoIntent reports what may happen while the journal is full: the return of a node that does not serve.
+func (c *Cluster) needsNoIntent(t execute.Task, a told) bool {
+	if a.open && a.lastTry == t.Try {
+		return false
+	}
+	restores := strings.HasPrefix(t.Step.ID, "restore-") && t.Action.Node != nil && !c.nodes[*t.Action.Node].serves()
+	completes := a.open || t.Action.Kind == plan.Stop && (t.Permit == nil || t.Restore)
+	return restores || completes || slices.Contains([]plan.ActionKind{plan.Start, plan.Install}, t.Action.Kind)
 }
 
 func (r *rules) judge(c *Cluster, t execute.Task, a told, looked bool) {

@@ -24,6 +24,7 @@ type Store struct {
 	entries []journal.Entry
 	blobs   map[string][]byte
 	full    bool
+	refused bool   // an append has failed, so the journal may lag behind the service
 	kept    []byte // the state that the entries up to keptSeq fold into
 	keptSeq uint64
 }
@@ -40,6 +41,13 @@ func (s *Store) Fill(full bool) {
 	s.full = full
 }
 
+// HasRefused reports that an append has failed because the store was full.
+func (s *Store) HasRefused() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.refused
+}
+
 // Append writes one entry if accept allows it.
 func (s *Store) Append(kind, actor string, attempt int, body any, accept func(journal.Entry) error) (journal.Entry, error) {
 	raw, err := json.Marshal(body)
@@ -49,6 +57,7 @@ func (s *Store) Append(kind, actor string, attempt int, body any, accept func(jo
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.full {
+		s.refused = true
 		return journal.Entry{}, errors.New("no space left on device")
 	}
 	e := journal.Entry{V: 1, Format: journal.Format, Seq: uint64(len(s.entries) + 1), Time: time.Now(),
@@ -104,6 +113,9 @@ func (s *Store) Len() int {
 func (s *Store) Put(data []byte) (string, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if _, exists := s.blobs[sum(data)]; s.full && !exists {
+		return "", errors.New("no space left on device")
+	}
 	s.blobs[sum(data)] = slices.Clone(data)
 	return sum(data), nil
 }
