@@ -12,12 +12,15 @@ func newRepairCommand() *cobra.Command {
 	var f advanceFlags
 	cmd := &cobra.Command{
 		Use:   "repair [NAME]",
-		Short: "approve an offered repair, or write lost topic IDs back to ZooKeeper",
+		Short: "approve a repair of the metadata in ZooKeeper or in the metadata log",
 		Long: `With "procedure: documented", repair approves the repairs that the status offers. Such an
 approval lasts until the migration ends or is reverted to ZooKeeper.
 
-Otherwise it restores the topic_id of each znode that finding MIG212 or the gate
-topic-ids-stored names, with the ID that the topic's replicas use.
+During dual write, it applies the topic and broker configs that a tool has changed only in
+ZooKeeper through the brokers, so that a controller failover keeps them.
+
+Before the metadata migration, it restores the topic_id of each znode that finding MIG212 or
+the gate topic-ids-stored names, with the ID that the topic's replicas use.
 
 A repair restarts nothing, and also works while a plan is running.
 

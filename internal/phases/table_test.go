@@ -108,6 +108,7 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 	use("after a roll", doneOf(record.State{}, plan.Step{Kind: plan.Roll, Mode: cluster.KRaft, Done: []string{gates.SettingsInForce}}, facts.Snapshot{Log: facts.Known(users, "log", time.Now())}, cluster.Inventory{}))
 	use("the handover", restartorder.GatesBefore(record.State{}, plan.Step{Kind: plan.Znodes}))
 	use("the stop of the controllers", restartorder.GatesBefore(record.State{}, plan.Step{Kind: plan.StopControllers}))
+	use("a drill", restartorder.GatesBefore(record.State{}, plan.Step{Kind: plan.DrillStep}))
 	use("a step that installs", []string{gates.VersionReached})
 	use("the last batch of load", []string{gates.OthersReady, gates.MetadataFits})
 	for name, used := range names {

@@ -128,14 +128,14 @@ func drillsInLoad(s status.Status) []facts.Drill {
 	return slices.DeleteFunc(s.Drill.Runs, func(d facts.Drill) bool { return !d.InLoad })
 }
 
-func (a *audit) reviewAndApprove(shows string, command ...string) {
-	a.t.Helper()
-	exit, shown, errs := a.run(command...)
+func (op *operator) reviewAndApprove(shows string, command ...string) {
+	op.t.Helper()
+	exit, shown, errs := op.run(command...)
 	digest := regexp.MustCompile(`digest: (\w+)`).FindStringSubmatch(shown)
-	if a.t.Log(shown); exit != 4 || digest == nil || !strings.Contains(strings.Join(strings.Fields(shown), " "), shows) {
-		a.t.Fatalf("%v exited %d: %s", command, exit, errs)
+	if op.t.Log(shown); exit != 4 || digest == nil || !strings.Contains(strings.Join(strings.Fields(shown), " "), shows) {
+		op.t.Fatalf("%v exited %d: %s", command, exit, errs)
 	}
-	a.must(append(command, "--digest", digest[1])...)
+	op.must(append(command, "--digest", digest[1])...)
 }
 
 // needGuards deletes the user that Kafka replays first.

@@ -300,14 +300,16 @@ func TestCompare_KeepsAUserThatWasCreatedInZooKeeper(t *testing.T) {
 	}
 	createInZooKeeper("kept")
 	_, audit := op.compareMetadata()
-	_, out, errs := op.run("node", "restart", op.name, "--node", fmt.Sprint(op.leader()))
-	if t.Log(audit.ToDo, out, errs); strings.Contains(audit.ToDo, "node restart") || !strings.Contains(audit.ToDo, "--bootstrap-server") || !mentionsAll(out+errs, "kept") {
-		t.Fatal("the remedy must repeat the change through the brokers, and the plan for a failover must name the user")
+	active := op.leader()
+	op.reviewAndApprove("restart", "node", "restart", op.name, "--node", fmt.Sprint(active))
+	op.showsGate(gates.FailoverSafe, "fail", "kept")
+	if t.Log(audit.ToDo); !strings.Contains(audit.ToDo, "--bootstrap-server") || op.leader() != active {
+		t.Fatal("the remedy must repeat the change through the brokers, and the failover must wait for that")
 	}
 	results, err := all.admin.AlterUserSCRAMs(t.Context(), nil, []kadm.UpsertSCRAM{tenantUser("kept")})
 	all.check(errors.Join(err, results.Error()))
 	op.await("the cluster is healthy", func(s status.Status) bool {
-		return s.Severity == status.SeverityNone && gateMentions(s, gates.Parity, "pass")
+		return s.Severity == status.SeverityNone && gateMentions(s, gates.Parity, "pass") && s.RunStatus == status.NeedsApproval
 	})
 
 	createInZooKeeper("discarded")

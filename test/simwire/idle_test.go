@@ -14,6 +14,7 @@ import (
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
 )
@@ -120,6 +121,11 @@ func (idle) RemoveLimit(context.Context, int32, map[string]string) error {
 
 func (i idle) RestoreTopicIDs(ctx context.Context, t execute.Task) error {
 	_, err := i.Do(ctx, t)
+	return err
+}
+
+func (i idle) ApplyConfigs(ctx context.Context, _ []gates.DirectConfigs) error {
+	_, err := i.Do(ctx, execute.Task{})
 	return err
 }
 

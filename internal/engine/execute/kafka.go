@@ -24,6 +24,7 @@ type Kafka interface {
 	ReserveProducerIDs(ctx context.Context, brokers []int32) error
 	RaiseFeature(ctx context.Context, feature string, level int16) error
 	ValidateFeatures(ctx context.Context, levels map[string]int16) error
+	AlterConfigs(context.Context, kafkaadmin.ConfigChange) error
 	OpenLoggers() (Loggers, error)
 	LogEnds(ctx context.Context, address string, partitions []*facts.Partition) (map[facts.PartitionKey]int64, error)
 	// These four go to the active controller.
@@ -98,6 +99,10 @@ func (k kafkaClients) RaiseFeature(ctx context.Context, feature string, level in
 
 func (k kafkaClients) ValidateFeatures(ctx context.Context, levels map[string]int16) error {
 	return kafkaadmin.ValidateFeatures(ctx, k.brokers, levels)
+}
+
+func (k kafkaClients) AlterConfigs(ctx context.Context, change kafkaadmin.ConfigChange) error {
+	return kafkaadmin.AlterConfigs(ctx, k.brokers, change)
 }
 
 func (k kafkaClients) OpenLoggers() (Loggers, error) { return kafkaadmin.OpenLoggers(k.brokers) }

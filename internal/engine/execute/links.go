@@ -35,6 +35,7 @@ type ZooKeeper interface {
 	Registered(ctx context.Context, broker int32) (bool, error)
 	Topics(ctx context.Context, names []string) (map[string]zkread.Topic, error)
 	PartitionStates(context.Context, map[string]zkread.Topic) (map[string]map[int32]zkread.PartitionState, error)
+	Config(ctx context.Context, kind, name string) (config map[string]string, present bool, err error)
 	MayDelete(ctx context.Context, path string) (bool, error)
 	Servers(context.Context) ([]zkread.Server, error)
 	Close()

@@ -27,7 +27,7 @@ const (
 	Withdraw  Verb = "withdraw"  // the first of two approvals
 	Abandon   Verb = "abandon"   // the running plan
 	Node      Verb = "node"      // add, replace, remove or restart nodes, or accept their edited files
-	Repair    Verb = "repair"    // approve the offered repairs, or write lost topic IDs back
+	Repair    Verb = "repair"    // approve the offered repairs, apply direct changes, or write lost topic IDs back
 	Rehearsal Verb = "rehearsal" // register a green one
 )
 
@@ -81,8 +81,8 @@ type commander struct {
 	pending []waiting // commands that wait for a fresh snapshot
 	answers []func()  // given once the status is published
 
-	repair   *topicIDRepair // nil unless one is running
-	repaired chan error     // its result
+	repair   *approvedRepair // nil unless one is running
+	repaired chan error      // its result
 }
 
 type request struct {

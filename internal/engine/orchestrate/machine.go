@@ -45,6 +45,8 @@ type Executor interface {
 	CreateScramGuards(ctx context.Context, snap facts.Snapshot, mechanisms []string) error
 	// RemoveLimit is used only outside a plan.
 	RemoveLimit(ctx context.Context, broker int32, previous map[string]string) error
+	// ApplyConfigs is used only outside a plan.
+	ApplyConfigs(ctx context.Context, all []gates.DirectConfigs) error
 	// RestoreTopicIDs is used only outside a plan.
 	RestoreTopicIDs(ctx context.Context, t execute.Task) error
 }

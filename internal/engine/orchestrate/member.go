@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
@@ -72,13 +71,8 @@ func (c *commander) restartPlan(r request) (planner.Built, error) {
 	case len(ids) == 0:
 		return planner.Built{}, errors.New("the controllers have not been provisioned")
 	}
-	built, err := planner.BuildRestart(planner.Inputs{Migration: c.rec.live, Snapshot: c.eval.Snapshot, ClusterID: s.ClusterID, Took: took(s)}, s, ids, c.deps.Blobs.Get)
-	log, _ := c.eval.Snapshot.Log.Get()
-	if direct := c.eval.memory.Resync(c.eval.Snapshot, nil).Direct; err == nil && len(direct) > 0 && slices.Contains(ids, log.Leader) {
-		first := &built.Plan.Steps[0]
-		first.Warnings = append(first.Warnings, "The failover discards these values in ZooKeeper. To keep one, first repeat its change through the brokers: "+humanize.List(direct, 10)+".")
-	}
-	return built, err
+	in := planner.Inputs{Migration: c.rec.live, Snapshot: c.eval.Snapshot, ClusterID: s.ClusterID, Took: took(s)}
+	return planner.BuildRestart(in, s, ids, c.deps.Blobs.Get)
 }
 
 // requireDigest refuses a command with the plan to review, unless it names that plan's digest.

@@ -97,6 +97,9 @@ var decisionEvents = []event{
 		// No gate can see a config that is set after a revert has stopped a node.
 		return !r.orders().Revert && r.c.SetKRaftOnlyConfig("orders")
 	}},
+	{name: "direct-config", class: otherEvent, apply: func(r *searchRun) bool {
+		return r.c.SetTopicInZooKeeper("orders", "retention.ms", raisedRetention)
+	}},
 	{name: "guards-deleted", class: otherEvent, apply: func(r *searchRun) bool { return r.c.DeleteScramGuards() }},
 	{name: "disk-unreadable", class: nodeEvent, apply: func(r *searchRun) bool { r.c.HideDisk(r.subject(), true); return true }},
 }

@@ -40,6 +40,7 @@ var searchThemes = []theme{
 	{"broker-roll drill drain", "locked-out", "revert"},
 	{"hold load-roll", "config-oversized", "kill"},
 	{"broker-roll drill soak", "kraft-only-config", "revert kill takeover pause"},
+	{"controller-roll drill", "direct-config", "repair kill takeover pause revert"},
 	{"member-soak", "guards-deleted", "scram-deleted"},
 	{"copy", "rehearsal", "pause kill"},
 }

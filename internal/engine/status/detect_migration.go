@@ -103,13 +103,24 @@ func findDivergence(in *Input) ([]subject, bool) {
 	if writing, known := dualWriting(in); !writing {
 		return nil, known
 	}
-	var out []subject
-	for _, d := range in.Monitor.differences {
+	return unaccepted(in, in.Monitor.differences), true
+}
+
+// directChanges are shown at once, because the next approval may lead to a failover.
+func directChanges(in *Input) []subject {
+	if writing, _ := dualWriting(in); !writing {
+		return nil
+	}
+	return unaccepted(in, in.Monitor.resync.Direct)
+}
+
+func unaccepted(in *Input, differences []string) (out []subject) {
+	for _, d := range differences {
 		if !slices.ContainsFunc(in.State.Accepted, func(a gates.Acceptance) bool { return a.Gate == gates.Parity && slices.Contains(a.Subjects, d) }) {
 			out = append(out, subject{name: d})
 		}
 	}
-	return out, true
+	return out
 }
 
 func describeDivergence(in *Input, subjects []subject) Problem {
@@ -132,6 +143,10 @@ func (p Problem) aboutDifferences(in *Input) Problem {
 	}
 	if len(in.Monitor.resync.Direct) > 0 {
 		warning += "Do not restart the active controller: a failover discards what only ZooKeeper has. "
+	}
+	if len(in.Monitor.resync.Configs) > 0 {
+		p.needsOperator = true
+		return p.running(warning+"Apply the configs through the brokers with %s.", repairAct(in))
 	}
 	if repair, offered := p.running(warning+"%s lists the differences.", compareAct(in)).offeringResync(in); offered {
 		return repair

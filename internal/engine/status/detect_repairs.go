@@ -26,5 +26,9 @@ func describeRepairOffers(in *Input, _ []subject) Problem {
 		p.Gates = append(p.Gates, repairedGates[offer.ID]...)
 	}
 	p.Cause = strings.Join(causes, " ")
-	return p.running("Review and approve it with %s.", act("repair", "Review the repair", cmdline.For(in.Name, "migrator migration repair")))
+	return p.running("Review and approve it with %s.", repairAct(in))
+}
+
+func repairAct(in *Input) *Act {
+	return act("repair", "Review the repair", cmdline.For(in.Name, "migrator migration repair"))
 }

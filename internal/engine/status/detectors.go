@@ -67,7 +67,7 @@ func detectors() []detector {
 		{id: CanaryCannotWrite, quotes: true, title: "a write outage", find: findCanaryStall, early: waitingProducers, describe: describeCanaryStall},
 		{id: CanaryCannotWrite, quotes: true, title: "a canary failure", delay: raiseAfter, find: findCanaryStartFailure, describe: describeCanaryStartFailure},
 		{id: DualWriteStopped, quotes: true, title: "a stop of dual write", delay: raiseAfter, find: findDualWriteStall, describe: describeDualWriteStall},
-		{id: MetadataDiverged, title: "diverged metadata", find: findDivergence, describe: describeDivergence},
+		{id: MetadataDiverged, title: "diverged metadata", find: findDivergence, early: directChanges, describe: describeDivergence},
 		outcomeDetector(BrokerMetadataStale, "outdated ACLs on a broker", facts.LacksACL, describeStaleACLs),
 		{id: SafetyAlarm, title: "a safety alarm", find: findSafetyAlarms, describe: describeSafetyAlarms},
 		{check: furtherAlarms},

@@ -120,7 +120,7 @@ func problemTakesPriority(in Input, s Status, current Story) bool {
 	case in.Broken != "" || in.State.Blocked != nil:
 		return true
 	case in.Course.Adoption != nil && in.Decision.Verb == phases.Ask && len(in.Course.Adoption.Corrections) > 0:
-		return false // the plan is the remedy
+		return p.ID == MetadataDiverged && !p.Recovering // the plan is the remedy for everything else
 	case manual: // the manual action may fix the problem, unless it takes down another node
 		causedByTheWait := p.ID == SectionInterrupted || p.ID == StepSlow
 		return p.rank <= urgent && !causedByTheWait && pending.Action.Disruptive()

@@ -11,7 +11,9 @@ import (
 func describeRepair(r record.Repair) string {
 	switch {
 	case r.Result != "":
-		return "repair of topic IDs: " + r.Result
+		return "approved repair: " + r.Result
+	case r.Configs != "":
+		return "approved applying these changes in ZooKeeper through the brokers: " + r.Configs
 	case r.TopicIDs != "":
 		return "approved writing these topic IDs to ZooKeeper: " + r.TopicIDs
 	case r.Allowed != "":

@@ -135,6 +135,11 @@ var table = []Change{{
 	What: "`topic_id` is written back to a topic's znode.",
 	When: "`migrator migration repair`", Why: "Kafka would assign an ID that the replicas reject.", Undo: nothingToUndo,
 }, {
+	ID: "direct-configs", Scope: OnRequest, Name: "configs that a tool has changed only in ZooKeeper",
+	What: "A topic's or broker's dynamic configs get the values in ZooKeeper.",
+	When: "`migrator migration repair`", Why: "The next controller failover would discard those values.",
+	Undo: "Set the previous values, which the plan shows.",
+}, {
 	ID: "software", Scope: OnRequest, Documented: true, Name: "Kafka's binaries", Actions: actions{plan.Install},
 	What: "A Kafka version is installed.",
 	When: "With [`software`](../journey.md)", Why: "The migration needs Kafka 3.9.", Undo: "A revert, until the protocol or metadata version is raised.",

@@ -49,7 +49,7 @@ var symptoms = map[Cause][]string{
 	OutdatedClaim:     {HolderKRaft, DualWrite},
 	DualWriteLag:      {DualWrite, MetadataWrite},
 	FullSync:          {SomeoneActs, DualWrite, MetadataWrite, Parity},
-	Divergence:        {Parity, MetadataWrite},
+	Divergence:        {Parity, MetadataWrite, FailoverSafe},
 	DivergedSoak:      {Parity},
 	StaleQuota:        {Parity, NoControllerFault},
 	DegradedEnsemble:  {EnsembleWhole, Ensemble},

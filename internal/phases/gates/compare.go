@@ -16,7 +16,6 @@ import (
 func parityToDo(migration string) advice {
 	return advice{"While ZooKeeper and the KRaft metadata log differ, a revert would lose the changes that are missing in ZooKeeper.",
 		"Compare the named entities on both sides. " +
-			"If a tool has changed ZooKeeper directly, first repeat that change through the brokers, because a failover undoes it. " +
 			"If dual write is working, restart the active controller with " + cmdline.For(migration, "migrator node restart --node ID").Code() + ": its successor compares everything (KAFKA-15010) and writes the missing changes to ZooKeeper. " +
 			"To tolerate a difference in a config, credential or ACL, override the gate: " + cmdline.For(migration, "migrator gate override --gate parity --reason TEXT").Code() + "."}
 }
@@ -97,12 +96,21 @@ func Compare(zk facts.ZKTopics, log kraftlog.Image, deleting []string, canary st
 			if len(inLog[of]) == 0 {
 				d.staleQuota = zk.ClientQuotas[of]
 			}
+			d.onlyInLog = d.onlyInLog && !mayBeDeletedByTool(of, zk)
 			out.triage(d, parents...)
 		}
 	}
 	out.compareProducerIDs(zk, log)
 	out.compareTokens(zk, log)
 	return out
+}
+
+// mayBeDeletedByTool reports whether a missing value counts as a direct change: a failover would bring
+// back a short retention or a revoked ACL. Kafka itself can drop all SCRAM credentials from ZooKeeper,
+// and a topic that it has failed to write there has no configs.
+func mayBeDeletedByTool(of kraftlog.Entity, zk facts.ZKTopics) bool {
+	_, hasZnode := zk.Topics[of.Name]
+	return of.Kind != kraftlog.Scram && (of.Kind != kraftlog.TopicConfig || hasZnode)
 }
 
 // said is what a store says of one setting.

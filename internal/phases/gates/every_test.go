@@ -22,7 +22,7 @@ func healthy() map[string][]View {
 		ControllersOff: at(atRest), NothingDeleting: at(atRest), NoRevivedTopic: at(atRest),
 		QuorumFormed: at(provisioned), ControllersReg: at(provisioned), MetadataVersion: at(provisioned), PreMigration: at(provisioned), MigrationFresh: at(provisioned),
 		BrokersRegistered: at(loaded), OthersReady: at(rolling), StateMigration: at(loaded), HolderKRaft: at(loaded), DualWrite: moved,
-		MetadataWrite: at(loaded), Parity: at(loaded),
+		MetadataWrite: at(loaded), Parity: at(loaded), FailoverSafe: at(loaded),
 		NoOtherDown: at(rolling), QuorumHeadroom: at(rolling), ISRWithout: at(rolling), ISRFull: at(rolling), NoReassign: at(rolling), BatchFile: at(rolling), SettingsKnown: at(described), OwnCommand: at(rolling), ClientsServed: at(rolling),
 		Running: at(rolling), Restarted: at(rolling), ModeReached: at(rolling), CaughtUp: at(rolling), ISRAsBefore: at(rolling), Elections: at(rolling), NoFatal: at(rolling), NoControllerFault: at(rolling), ScramLoaded: at(withScram), ScramReplay: at(rolling), PreferredLed: at(rolling), SettingsPlanned: at(described), SettingsInForce: at(described), SameIdentity: at(described),
 		RemoteLogsLoaded: at(tiered),

@@ -38,7 +38,7 @@ type difference struct {
 	setting bool   // it is not about a topic or partition
 	noState bool   // the partition has no state znode
 	pending bool
-	// onlyInLog means that a full sync adds the value to ZooKeeper, and overwrites nothing.
+	// onlyInLog means that ZooKeeper lacks the value, and that no tool is suspected of deleting it.
 	onlyInLog bool
 	// logMoved means that the value in ZooKeeper is known to be the older one.
 	logMoved bool

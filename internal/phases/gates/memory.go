@@ -18,6 +18,7 @@ type Memory struct {
 	since     map[string]sinceResult
 	znode     znodeMemory
 	parity    parityMemory
+	unscanned time.Time // see observeUnscanned
 	head      headMemory
 	deleted   deletedMemory
 	unelected map[string]bool // see observeUnelected
@@ -68,6 +69,7 @@ const (
 func (m Memory) observe(v *View, shared *round) Memory {
 	m.znode = m.znode.observe(v)
 	m.parity = m.parity.observe(v)
+	m.unscanned = observeUnscanned(m.unscanned, v)
 	m.head = m.head.observe(v)
 	m.deleted = m.deleted.observe(v)
 	m.unelected = observeUnelected(m.unelected, v, shared)

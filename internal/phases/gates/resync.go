@@ -20,10 +20,17 @@ type Resync struct {
 	Repairs bool
 	// Direct are the differences that may have been written directly to ZooKeeper. The sync discards them.
 	Direct []string
+	// Configs are those of Direct that migrator can apply through the brokers.
+	Configs []DirectConfigs
 }
 
-// Resync ignores the differences that an operator has accepted.
+// Resync offers no failover for the differences that an operator has accepted.
 func (m Memory) Resync(snap facts.Snapshot, overrides []Acceptance) (out Resync) {
+	log, known := snap.Log.Get()
+	out.Direct = m.parity.streaks.direct(log.Image).texts(func(streak) bool { return true })
+	if log.Image.State == cluster.StateMigration {
+		out.Configs = m.parity.directConfigs(log.Image)
+	}
 	open := slices.DeleteFunc(slices.Clone(m.parity.streaks), func(s streak) bool { return !s.confirmed || s.acceptedBy(overrides) })
 	if len(open) == 0 {
 		return out
@@ -31,8 +38,6 @@ func (m Memory) Resync(snap facts.Snapshot, overrides []Acceptance) (out Resync)
 	if !slices.ContainsFunc(open, func(s streak) bool { return s.staleQuota == "" }) {
 		out.StaleQuotas = open.texts(func(streak) bool { return true })
 	}
-	log, known := snap.Log.Get()
-	out.Direct = open.direct(log.Image).texts(func(streak) bool { return true })
 	sinceLastSync := known && slices.ContainsFunc(open, func(s streak) bool { return s.epoch == log.Epoch })
 	out.Repairs = sinceLastSync && len(out.Direct) == 0
 	return out
@@ -40,10 +45,17 @@ func (m Memory) Resync(snap facts.Snapshot, overrides []Acceptance) (out Resync)
 
 // direct returns the confirmed differences for which ZooKeeper may have the newer value.
 func (all streaks) direct(log kraftlog.Image) streaks {
+	return slices.DeleteFunc(all.possiblyDirect(log), func(s streak) bool { return !s.confirmed })
+}
+
+// possiblyDirect also returns those that await a second scan, unless a change in flight explains them.
+func (all streaks) possiblyDirect(log kraftlog.Image) streaks {
 	quotas := slices.DeleteFunc(slices.Clone(all), func(s streak) bool { return s.staleQuota == "" })
 	skipped := changedWith(quotas, log.Recent.List)
 	return slices.DeleteFunc(slices.Clone(all), func(s streak) bool {
-		return !s.confirmed || s.onlyInLog || s.logAhead || s.staleQuota != "" || s.setting && skipped[s.id.subject]
+		logIsNewer := s.logAhead || s.pending && !s.confirmed
+		unwritten := s.staleQuota != "" || s.setting && skipped[s.id.subject]
+		return s.onlyInLog || logIsNewer || unwritten
 	})
 }
 
@@ -52,9 +64,7 @@ func (all streaks) advice(migration string, log kraftlog.Image) advice {
 	if len(all.direct(log)) == 0 {
 		return parityToDo(migration)
 	}
-	return advice{"ZooKeeper has values that the KRaft metadata log lacks, probably from a tool that writes to ZooKeeper directly. The next controller failover discards them.",
-		"Do not restart the active controller yet. Repeat each change that you want to keep through the brokers, with --bootstrap-server in place of --zookeeper. " +
-			"Only if none of the remaining values in ZooKeeper is wanted, restart the active controller to discard them."}
+	return directChangesToDo(migration)
 }
 
 // discardedFor is how long a discarded change is reported.

@@ -31,7 +31,7 @@ const (
 	Edit            StepKind = "edit"             // write files without a restart
 	Raise           StepKind = "raise"            // raise feature levels
 	Retire          StepKind = "retire"           // stop the ZooKeeper servers
-	Repair          StepKind = "repair"           // write a lost topic ID back
+	Repair          StepKind = "repair"           // describes a write outside a plan
 	Membership      StepKind = "membership"       // a step of a node plan that restarts no broker
 )
 
@@ -80,7 +80,7 @@ var stepKinds = map[StepKind]struct {
 	Membership:   {stopsForGood, NoSection, 10, ""},
 
 	FlagBack:        {0, FlagSection, unpredictable, ""},
-	Repair:          {0, NoSection, 1, "Restoring a lost topic ID."},
+	Repair:          {0, NoSection, 1, "Repairing the metadata."},
 	Drain:           {0, NoSection, unpredictable, "Waiting for ZooKeeper to catch up with the KRaft metadata log."},
 	StopControllers: {gatedOnce | onePoll | headless | stopsForGood, HandoverSection, unpredictable, "Stopping the controllers."},
 	Compare:         {onePoll | headless, HandoverSection, unpredictable, "Comparing ZooKeeper with the KRaft metadata log."},

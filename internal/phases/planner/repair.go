@@ -1,12 +1,15 @@
 package planner
 
 import (
+	"crypto/sha256"
 	"fmt"
+	"strings"
 
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/changes"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
 
@@ -22,6 +25,18 @@ func BuildRepair(name, clusterID string, phase cluster.Phase, lost []facts.Topic
 		}
 		b.Steps = append(b.Steps, b.whole(plan.Step{ID: fmt.Sprintf("topic-id-%s-%s-%s", t.Topic, t.Stored, id), Kind: plan.Repair,
 			Sentence: sentence + ", if no replica has a different ID", Undo: "nothing to undo: the brokers already use this ID"}))
+	}
+	return plan.Plan{Name: name, ClusterID: clusterID, Phase: phase, Of: string(plan.Repair), Steps: b.Steps}.Seal()
+}
+
+// BuildConfigRepair describes, for review, the configs that are copied from ZooKeeper to the metadata log.
+func BuildConfigRepair(name, clusterID string, phase cluster.Phase, direct []gates.DirectConfigs) (plan.Plan, error) {
+	var b Builder
+	for _, d := range direct {
+		values := sha256.Sum256(fmt.Appendf(nil, "%q %q", d.Znode, d.Differences)) // the digest covers the ID
+		b.Steps = append(b.Steps, b.whole(plan.Step{ID: fmt.Sprintf("configs-%x", values[:8]), Kind: plan.Repair,
+			Sentence: "make the metadata log match ZooKeeper, through the brokers: " + strings.Join(d.Differences, "; "),
+			Undo:     "set the previous values with kafka-configs.sh --bootstrap-server"}))
 	}
 	return plan.Plan{Name: name, ClusterID: clusterID, Phase: phase, Of: string(plan.Repair), Steps: b.Steps}.Seal()
 }

@@ -130,7 +130,9 @@ type Repair struct {
 	Cleanup string `json:"cleanup,omitempty"`
 	// Allowed lists the changes.ID of the repairs that an operator has approved for this attempt.
 	Allowed string `json:"allowed,omitempty"`
-	// TopicIDs has one entry for the approval, and one with the Result.
+	// Configs lists the entities and keys that are copied from ZooKeeper to the metadata log, without values.
+	Configs string `json:"configs,omitempty"`
+	// TopicIDs and Configs have one entry for the approval, and one with the Result.
 	TopicIDs string `json:"topic_ids,omitempty"`
 	Digest   string `json:"digest,omitempty"`
 	Result   string `json:"result,omitempty"`

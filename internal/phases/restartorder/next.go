@@ -127,6 +127,9 @@ func stepGates(p plan.Plan, step plan.Step, pending func(plan.Step) bool) []stri
 	if waitsForDualWrite(step) {
 		step.Before = append(slices.Clone(step.Before), gates.Drained)
 	}
+	if mayFailOver(p, step) {
+		step.Before = append(slices.Clone(step.Before), gates.FailoverSafe)
+	}
 	if step.Kind == plan.DrillStep {
 		return append(slices.Clone(step.Before), gates.NoOtherDown)
 	}
@@ -155,6 +158,15 @@ func stepGates(p plan.Plan, step plan.Step, pending func(plan.Step) bool) []stri
 		before = append(before, gates.MetadataFits)
 	}
 	return before
+}
+
+// mayFailOver reports whether a step restarts a controller before the migration has ended. The gate
+// decides whether that is the active one. A revert's permanent stop of all controllers elects none.
+func mayFailOver(p plan.Plan, step plan.Step) bool {
+	restartsMigrating := step.Mode == cluster.KRaftMigrating && step.Kind != plan.Provision
+	restartsController := restartsMigrating || step.Rule == plan.ActiveCtlLast || step.Kind == plan.DrillStep
+	entry, _ := catalog.Named(p.Called())
+	return restartsController && !entry.Journey
 }
 
 // withStartupGates returns the step's gates, and those on the metadata that a node loads when it

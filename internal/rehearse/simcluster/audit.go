@@ -23,7 +23,7 @@ const (
 	RuleApproval     Rule = "approval" // finalize needs an approval
 	RuleSchedule     Rule = "schedule" // a scheduled finalize does not outlive its reasons
 	RuleHandover     Rule = "handover" // a revert does not leave the cluster without a controller
-	RuleMetadata     Rule = "metadata" // a revert loses no acknowledged topic
+	RuleMetadata     Rule = "metadata" // a revert loses no acknowledged topic, and a failover no change in ZooKeeper
 	RuleData         Rule = "data"     // the last in-sync replica is not started without its data
 	RuleReturn       Rule = "return"   // a stopped node is started again
 	RuleProgress     Rule = "progress" // the step completes after a repair
@@ -34,6 +34,8 @@ const (
 
 // Orders are the operator's requests, regardless of what migrator has recorded.
 type Orders struct {
+	DiscardsDirectChanges bool // the gate failover-safe is overridden
+
 	PausedAt   time.Time // when a pause was acknowledged; zero after a resume or an approval
 	Windows    *config.Windows
 	ReloadedAt time.Time

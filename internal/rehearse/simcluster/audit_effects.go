@@ -178,6 +178,7 @@ func (l *Life) auditStart(n *node) {
 func (l *Life) auditAvailability(t execute.Task, n *node, what string) {
 	c := l.c
 	c.auditTopicIDs(n, what)
+	c.auditFailover(n, what)
 	l.auditScram(t.Step, what)
 	for _, cfg := range c.cfg.Nodes {
 		other := c.nodes[cfg.ID]

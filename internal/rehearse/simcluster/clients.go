@@ -56,6 +56,9 @@ func (c *Cluster) setTopic(t *topic, key, value string) {
 		settings[key] = value
 		t.settings = settings
 	}
+	if c.zk.direct.topic == t.name { // dual write replaces the whole znode
+		c.zk.direct = directConfig{}
+	}
 	c.changed(t)
 	if c.acting() == byQuorum {
 		c.quorum.record()

@@ -28,9 +28,9 @@ func (c *Cluster) HasStaleQuota() bool {
 
 func (c *Cluster) addSettings(scan *facts.ZKTopics) {
 	settings, _ := scan.Settings.Get()
-	for name, t := range c.zk.topics { // without the canary's marker, which parity leaves out
-		if len(t.settings) > 0 {
-			settings[kraftlog.Entity{Kind: kraftlog.TopicConfig, Name: name}] = t.settings
+	for name := range c.zk.topics { // without the canary's marker, which parity leaves out
+		if config := c.zk.topicConfig(name); len(config) > 0 {
+			settings[kraftlog.Entity{Kind: kraftlog.TopicConfig, Name: name}] = config
 		}
 	}
 	if c.addOversizedConfig(settings); c.zk.staleQuota {

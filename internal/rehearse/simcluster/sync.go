@@ -61,7 +61,7 @@ func (c *Cluster) silentReads() time.Duration {
 
 // beginSync reads, and then spreads its writes over the rest of the time.
 func (c *Cluster) beginSync() {
-	c.zk.staleQuota = false
+	c.zk.staleQuota, c.zk.direct = false, directConfig{}
 	c.zk.syncs++
 	if c.silentReads() == 0 && c.driver.sync.stateless == "" {
 		return

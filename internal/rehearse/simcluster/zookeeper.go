@@ -15,6 +15,7 @@ const (
 type zookeeper struct {
 	held       bool // the placeholder topic exists
 	staleQuota bool
+	direct     directConfig
 	others     map[string]znode // those that no field describes
 	syncs      int32            // full syncs so far
 	members    []bool           // which serve

@@ -11,17 +11,18 @@ import (
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/execute"
-	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
 )
 
-// topicIDRepair is an approved repair, whose command is answered when it ends. Each write is
+// approvedRepair is a repair whose command is answered when it ends. Each write is
 // conditional and complete in itself, so after a crash the operator repeats the command.
-type topicIDRepair struct {
+type approvedRepair struct {
 	request request
-	lost    []facts.TopicIDs
+	entry   record.Repair
+	write   func(context.Context) error
 	started bool
 }
 
@@ -32,13 +33,16 @@ var errAnsweredLater = errors.New("the command is running")
 func (c *commander) approveRepair(w waiting) (err error, again bool) {
 	r, snap := w.request, c.eval.Snapshot
 	lost, known := gates.LostTopicIDs(snap)
+	direct := c.eval.memory.Resync(snap, nil).Configs
 	switch holder, _ := snap.Holder.Get(); {
 	case len(c.run.repairOffers) > 0:
 		return c.allowRepairs(r), false
-	case holder.KRaft() || c.rec.state.Onward:
-		return refuse("not-now", 3, "rejected: no repair needs an approval, and the metadata has been migrated, so the KRaft controllers own the topic IDs"), false
 	case c.repair != nil:
 		return refuse("not-now", 3, "rejected: a repair is running"), false
+	case len(direct) > 0:
+		return c.approveConfigs(r, direct), false
+	case holder.KRaft() || c.rec.state.Onward:
+		return refuse("not-now", 3, "rejected: no repair needs an approval, and the metadata has been migrated, so the KRaft controllers own the topic IDs"), false
 	case !known || !snap.Holder.Known() || len(lost) == 0 && snap.ZKTopics.Begun().Before(w.since):
 		return refuse("not-now", 3, "rejected: the topics or /controller have not been read yet; repeat the command"), true
 	case len(lost) == 0:
@@ -48,20 +52,41 @@ func (c *commander) approveRepair(w waiting) (err error, again bool) {
 	if err != nil {
 		return refuse("no-plan", 3, "rejected: %v", err), false
 	}
-	if err := requireDigest(r, p); err != nil {
-		return err, false
-	}
-	r.Digest = p.Digest // the result is journaled with the full digest
 	var names []string
 	for _, t := range lost {
 		id, _ := t.Lost()
 		names = append(names, sanitize.Line(t.Topic+"="+id))
 	}
-	if err := c.note(r, record.KindRepair, record.Body{Repair: &record.Repair{TopicIDs: strings.Join(names, ", "), Digest: p.Digest}}); err != nil {
-		return err, false
+	task := execute.Task{Snapshot: snap, Lost: c.rec.state.LostNodes(), TopicIDs: lost}
+	write := func(ctx context.Context) error { return c.deps.Executor.RestoreTopicIDs(ctx, task) }
+	return c.acceptRepair(p, approvedRepair{request: r, entry: record.Repair{TopicIDs: strings.Join(names, ", ")}, write: write}), false
+}
+
+// approveConfigs is approveRepair for the configs that a tool has changed in ZooKeeper.
+func (c *commander) approveConfigs(r request, direct []gates.DirectConfigs) error {
+	p, err := planner.BuildConfigRepair(c.cfg.Name, c.rec.state.ClusterID, c.rec.state.Phase, direct)
+	if err != nil {
+		return refuse("no-plan", 3, "rejected: %v", err)
 	}
-	c.repair = &topicIDRepair{request: r, lost: lost}
-	return errAnsweredLater, false
+	var entities []string
+	for _, d := range direct {
+		entities = append(entities, sanitize.Line(fmt.Sprintf("%s %s (%s)", d.Of.Kind, d.Of.Name, strings.Join(d.Keys, ", "))))
+	}
+	write := func(ctx context.Context) error { return c.deps.Executor.ApplyConfigs(ctx, direct) }
+	return c.acceptRepair(p, approvedRepair{request: r, entry: record.Repair{Configs: strings.Join(entities, ", ")}, write: write})
+}
+
+// acceptRepair journals the approval, if the command names the plan's digest.
+func (c *commander) acceptRepair(p plan.Plan, repair approvedRepair) error {
+	if err := requireDigest(repair.request, p); err != nil {
+		return err
+	}
+	repair.entry.Digest = p.Digest
+	if err := c.note(repair.request, record.KindRepair, record.Body{Repair: &repair.entry}); err != nil {
+		return err
+	}
+	c.repair = &repair
+	return errAnsweredLater
 }
 
 func (c *commander) awaitsRepair() bool {
@@ -73,7 +98,7 @@ func (c *commander) startRepair(ctx context.Context) {
 		return
 	}
 	c.repair.started = true
-	task, checkLock := execute.Task{Snapshot: c.eval.Snapshot, Lost: c.rec.state.LostNodes(), TopicIDs: c.repair.lost}, c.run.lockCheck(false)
+	write, checkLock := c.repair.write, c.run.lockCheck(false)
 	go func() {
 		err := errors.New("the repair was interrupted")
 		defer func() { c.repaired <- err }()
@@ -81,21 +106,21 @@ func (c *commander) startRepair(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, repairTimeout)
 		defer cancel()
 		if err = checkLock(ctx); err == nil {
-			err = c.deps.Executor.RestoreTopicIDs(ctx, task)
+			err = write(ctx)
 		}
 	}()
 }
 
 // finishRepair journals the result and answers the command.
 func (c *commander) finishRepair(err error) {
-	r, result := c.repair.request, "done"
+	r, digest, result := c.repair.request, c.repair.entry.Digest, "done"
 	c.repair = nil
 	if err != nil {
 		result = "failed: " + sanitize.Cause(err.Error())
 		err = refuse("repair-failed", 3, "the repair %s", result)
 	}
-	if !c.rec.append(record.KindRepair, service, record.Body{Repair: &record.Repair{Digest: r.Digest, Result: result}}) && err == nil {
-		err = fmt.Errorf("the topic IDs were written, but the journal failed: %w", c.rec.broken)
+	if !c.rec.append(record.KindRepair, service, record.Body{Repair: &record.Repair{Digest: digest, Result: result}}) && err == nil {
+		err = fmt.Errorf("the repair was made, but the journal failed: %w", c.rec.broken)
 	}
 	c.answer(r, err)
 }

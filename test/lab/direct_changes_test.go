@@ -1,0 +1,70 @@
+package lab_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// A tool raises the retention of a topic and of all brokers, and deletes a topic's size limit.
+func TestAdopt_KeepsConfigsThatOnlyZooKeeperHas(t *testing.T) {
+	h := beginByHand(t, manualSetup{controllers: 1, protocol: "SASL_PLAINTEXT", version: "3.9"})
+	_, err := h.admin.CreateTopic(t.Context(), 1, 2, map[string]*string{"retention.ms": new("1000"), "retention.bytes": new("1")}, "ledger")
+	h.check(err)
+	h.startControllers(0)
+	h.enterMigration()
+	h.awaitDualWrite()
+	h.awaitFullISRs()
+	op := h.serve()
+	op.until("adopt is offered", 2*time.Minute, func() bool { return op.status().RunStatus == status.NeedsApproval })
+	conn := connectZooKeeper(t, h.c)
+	h.setInZooKeeper(conn, "topics/ledger", `"retention.ms":"604800000"`)
+	h.setInZooKeeper(conn, "brokers/<default>", `"log.retention.ms":"999000000"`)
+
+	starts := op.starts(h.c.ControllerIDs())
+	op.advance(op.status())
+	op.until("the restart waits", time.Minute, func() bool { return gateMentions(op.status(), gates.FailoverSafe, "fail", "ledger", "999000000") })
+	op.polls(3)
+	op.startedSince(starts, 0)
+	s := op.status()
+	if t.Log(op.must("status", op.name)); len(s.Commands()) == 0 || s.Commands()[0].Verb != "repair" {
+		t.Fatalf("the first action is not the repair: %+v", s.Story)
+	}
+	op.reviewAndApprove("604800000", "migration", "repair", op.name)
+	op.drive(3*time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval && s.Plan.Name != plan.Adoption })
+	op.startedSince(starts, 1)
+
+	want := map[string]string{"ledger retention.ms": "604800000", "ledger retention.bytes": "-1", "protected retention.ms": "999000000"}
+	described, err := h.admin.DescribeTopicConfigs(t.Context(), "ledger", "protected")
+	h.check(err)
+	for _, topic := range described {
+		for _, config := range topic.Configs {
+			if want[topic.Name+" "+config.Key] == config.MaybeValue() {
+				delete(want, topic.Name+" "+config.Key)
+			}
+		}
+	}
+	if exit, audit := op.compareMetadata(); len(want) > 0 || exit != 0 || *op.status().Phase != cluster.Load {
+		t.Errorf("the brokers do not use %v; differences: %q", want, audit.Differences)
+	}
+}
+
+// setInZooKeeper replaces an entity's configs, and notifies the brokers.
+func (h *manualMigration) setInZooKeeper(conn *zk.Conn, entity, configs string) {
+	data, acl := fmt.Appendf(nil, `{"version":1,"config":{%s}}`, configs), zk.WorldACL(zk.PermAll)
+	_, err := conn.Set("/config/"+entity, data, -1)
+	if errors.Is(err, zk.ErrNoNode) {
+		_, err = conn.Create("/config/"+entity, data, 0, acl)
+	}
+	h.check(err)
+	_, err = conn.Create("/config/changes/config_change_", fmt.Appendf(nil, `{"version":2,"entity_path":%q}`, entity), zk.FlagSequence, acl)
+	h.check(err)
+}
