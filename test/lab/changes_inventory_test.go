@@ -36,6 +36,7 @@ var traces = map[changes.ID]*regexp.Regexp{
 	changes.SuspendedRebalancing: regexp.MustCompile(`^config \d+ ` + configgen.RebalanceIntervalKey),
 	changes.CanaryTopic:          regexp.MustCompile(`^(topic |topic-config |znode \S+/|file \S+/)__migrator_canary(-\d+)?($|[ /])`),
 	changes.CanaryNotifications:  regexp.MustCompile(`^write delete /config/changes/`),
+	changes.TokenNotifications:   regexp.MustCompile(`/delegation_token/token_changes/`),
 	changes.Placeholder:          regexp.MustCompile(`__migrator_hold`),
 	changes.ScramGuards:          regexp.MustCompile(`migrator-guard-`),
 }

@@ -1,17 +1,24 @@
 package lab_test
 
 import (
+	"context"
+	"encoding/base64"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+	saslscram "github.com/twmb/franz-go/pkg/sasl/scram"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
+	"migrator/internal/rehearse/lab"
 )
 
 // migrator has only the required permissions here, so it may not use transactions or a group.
@@ -69,5 +76,85 @@ func TestTokens_AreComparedAndDeniedProbesDoNotBlock(t *testing.T) {
 	exit, audit := op.compareMetadata()
 	if d := audit.Differences; exit != 3 || !anyMentions(d, migrated.TokenID[:8]) || strings.Contains(fmt.Sprint(audit), migrated.TokenID) || !anyMentions(d, "900000", "900999") {
 		t.Errorf("compare after the edits exited %d: %q", exit, d)
+	}
+}
+
+// tokenLogins returns the brokers that accept a token.
+func (op *operator) tokenLogins(token kadm.DelegationToken) (accepting []int32) {
+	auth := saslscram.Auth{User: token.TokenID, Pass: base64.StdEncoding.EncodeToString(token.HMAC), IsToken: true}
+	for _, id := range op.c.BrokerIDs() {
+		listener, _ := op.property(id, "advertised.listeners")
+		client, err := kgo.NewClient(kgo.SeedBrokers(strings.TrimPrefix(listener, "SASL_PLAINTEXT://")), kgo.SASL(auth.AsSha256Mechanism()))
+		if err != nil {
+			op.t.Fatal(err)
+		}
+		ctx, cancel := context.WithTimeout(op.t.Context(), 3*time.Second)
+		if client.Ping(ctx) == nil {
+			accepting = append(accepting, id)
+		}
+		cancel()
+		client.Close()
+	}
+	return accepting
+}
+
+func TestTokens_ChangesReachZooKeeperModeBrokers(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	const listener = "SASL_PLAINTEXT://127.0.0.1:{port}"
+	h := &manualMigration{t: t}
+	h.c = startCluster(t, lab.Options{Brokers: 2, Controllers: 1, ExtraController: []string{"metadata.log.max.snapshot.interval.ms=2000"}, ExtraBroker: []string{
+		"listeners=" + listener, "advertised.listeners=" + listener,
+		"security.inter.broker.protocol=SASL_PLAINTEXT", "sasl.mechanism.inter.broker.protocol=PLAIN", "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256",
+		"listener.name.sasl_plaintext.plain.sasl.jaas.config=" + manualLogins(), "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=" + scramModule + ";",
+		"delegation.token.secret.key=" + password("tokens")}})
+	o := quick()
+	o.Name = "payments"
+	o.Kafka = []string{fmt.Sprintf("sasl: {mechanism: PLAIN, user: migrator, password: {file: %q}}", secretFile(t, password("migrator")))}
+	h.yaml, h.admin = h.c.MigrationsYAML(o), kadm.NewClient(h.client("alice"))
+	op := h.serve()
+	create := func() kadm.DelegationToken {
+		token, err := h.admin.CreateDelegationToken(t.Context(), kadm.CreateDelegationToken{})
+		h.check(err)
+		return token
+	}
+	replace := func(old kadm.DelegationToken) kadm.DelegationToken {
+		_, err := h.admin.ExpireDelegationToken(t.Context(), old.HMAC, -time.Millisecond)
+		h.check(err)
+		return create()
+	}
+	await := func(valid, revoked kadm.DelegationToken) {
+		t.Helper()
+		begun := time.Now()
+		op.until("every broker accepts only the new token", time.Minute, func() bool {
+			return len(op.tokenLogins(valid)) == 2 && len(op.tokenLogins(revoked)) == 0
+		})
+		t.Logf("the brokers followed after %s", time.Since(begun))
+	}
+
+	first := create()
+	op.drive(6*time.Minute, offers("hybrid"))
+	starts := op.starts(op.c.BrokerIDs())
+	second := replace(first)
+	await(second, first)
+
+	op.kill()
+	third := replace(second)
+	snapshots := func() int {
+		files, err := filepath.Glob(filepath.Join(op.c.DataDir(3001), "__cluster_metadata-0", "*.checkpoint"))
+		h.check(err)
+		return len(files)
+	}
+	for before := snapshots(); snapshots() < before+2; { // the newest one has no trace of the revoked token
+		h.check(sleep.For(t.Context(), 100*time.Millisecond))
+	}
+	if valid, revoked := op.tokenLogins(third), op.tokenLogins(second); len(valid) > 0 || len(revoked) != 2 {
+		t.Errorf("Kafka has notified the brokers itself: %v accept the new token, and %v the revoked one", valid, revoked)
+	}
+	op.start()
+	await(third, second)
+	op.startedSince(starts, 0)
+	if shown := op.must("migration", "history", op.name) + op.must("status", op.name, "--json"); strings.Contains(shown, third.TokenID) {
+		t.Error("the history or the status has a token's ID")
 	}
 }

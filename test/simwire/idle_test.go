@@ -129,6 +129,11 @@ func (i idle) ApplyConfigs(ctx context.Context, _ []gates.DirectConfigs) error {
 	return err
 }
 
+func (i idle) NotifyTokens(ctx context.Context, _ []string) error {
+	_, err := i.Do(ctx, execute.Task{})
+	return err
+}
+
 func (i idle) Elect(ctx context.Context, t execute.Task) (execute.Result, error) { return i.Do(ctx, t) }
 
 func (i idle) CreateScramGuards(ctx context.Context, _ facts.Snapshot, _ []string) error {

@@ -21,6 +21,7 @@ func (m *Machine) loop(ctx context.Context) error {
 		<-done
 		m.repair.wait()
 		m.scram.wait()
+		m.tokens.wait()
 		m.leaders.wait()
 		m.run.endBusy()
 		m.rec.stopClock()

@@ -45,6 +45,8 @@ type Executor interface {
 	CreateScramGuards(ctx context.Context, snap facts.Snapshot, mechanisms []string) error
 	// RemoveLimit is used only outside a plan.
 	RemoveLimit(ctx context.Context, broker int32, previous map[string]string) error
+	// NotifyTokens is used only outside a plan.
+	NotifyTokens(ctx context.Context, ids []string) error
 	// ApplyConfigs is used only outside a plan.
 	ApplyConfigs(ctx context.Context, all []gates.DirectConfigs) error
 	// RestoreTopicIDs is used only outside a plan.
@@ -159,6 +161,7 @@ type Machine struct {
 	cmds    *commander    // answers operator commands
 	repair  *stateRepair
 	scram   *scramRepair
+	tokens  *tokenRepair
 	leaders *rebalancer
 	cleaned map[changes.ID]time.Time // when each cleanup was last journaled
 	reboots *rebootCheck             // finds nodes that would not start after a reboot
@@ -204,6 +207,7 @@ func newMachine(cfg config.Migration, deps Deps) *Machine {
 	m.leaders = &rebalancer{autoRepair: autoRepair{run: m.run}}
 	m.cleaned = map[changes.ID]time.Time{}
 	m.scram = &scramRepair{autoRepair: autoRepair{run: m.run}}
+	m.tokens = &tokenRepair{autoRepair: autoRepair{run: m.run}}
 	m.reboots = &rebootCheck{env: m.env, rec: m.rec, eval: m.eval, found: map[int32]string{}, results: make(chan map[int32]string, 1)}
 	return m
 }

@@ -110,3 +110,11 @@ func (r *autoRepair) wait() {
 		<-r.done
 	}
 }
+
+// mayWriteUnplanned reports that this service manages the cluster, and does not only observe it.
+func (x *runner) mayWriteUnplanned() bool {
+	s := x.rec.state
+	onlyObserves := s.Run == nil && (s.Adopt || s.Finished)
+	clusterID, _ := x.eval.Judgement.Verdict(gates.ClusterID)
+	return !onlyObserves && clusterID.Result != gates.Fail && x.eval.lock.Owned(s, x.eval.Judgement)
+}

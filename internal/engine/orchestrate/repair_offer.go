@@ -21,6 +21,7 @@ func (m *Machine) startRepairs(ctx context.Context) {
 	m.run.repairOffers = nil
 	m.repair.start(ctx)
 	m.scram.start(ctx)
+	m.tokens.start(ctx)
 	m.leaders.start(ctx)
 	if m.deps.Lock != nil {
 		m.deps.Lock.AnnounceCleanups(m.announceCleanup)

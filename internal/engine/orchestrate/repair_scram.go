@@ -32,11 +32,7 @@ func (r *scramRepair) start(ctx context.Context) {
 	if r.running() || !snap.Log.Begun().After(r.tried.Add(scramRetryAfter)) {
 		return
 	}
-	onlyObserves := s.Run == nil && (s.Adopt || s.Finished)
-	if onlyObserves || leavesKRaft(s) || !x.eval.lock.Owned(s, x.eval.Judgement) {
-		return
-	}
-	if v, _ := x.eval.Judgement.Verdict(gates.ClusterID); v.Result == gates.Fail {
+	if leavesKRaft(s) || !x.mayWriteUnplanned() {
 		return
 	}
 	mechanisms := gates.ScramAtRisk(snap)

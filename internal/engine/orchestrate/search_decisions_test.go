@@ -100,6 +100,7 @@ var decisionEvents = []event{
 	{name: "direct-config", class: otherEvent, apply: func(r *searchRun) bool {
 		return r.c.SetTopicInZooKeeper("orders", "retention.ms", raisedRetention)
 	}},
+	{name: "token-changed", class: otherEvent, apply: func(r *searchRun) bool { return r.c.ChangeToken(secretTokenID) }},
 	{name: "guards-deleted", class: otherEvent, apply: func(r *searchRun) bool { return r.c.DeleteScramGuards() }},
 	{name: "disk-unreadable", class: nodeEvent, apply: func(r *searchRun) bool { r.c.HideDisk(r.subject(), true); return true }},
 }

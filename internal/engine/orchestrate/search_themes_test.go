@@ -41,6 +41,7 @@ var searchThemes = []theme{
 	{"hold load-roll", "config-oversized", "kill"},
 	{"broker-roll drill soak", "kraft-only-config", "revert kill takeover pause"},
 	{"controller-roll drill", "direct-config", "repair kill takeover pause revert"},
+	{"broker-roll drain", "token-changed", "kill takeover pause revert"},
 	{"member-soak", "guards-deleted", "scram-deleted"},
 	{"copy", "rehearsal", "pause kill"},
 }

@@ -49,6 +49,7 @@ type Input struct {
 	CanaryRunning bool
 	MirrorBehind  error
 	RepairOffers  []changes.Offer
+	TokenFailure  error  // why the brokers could not be notified of changed delegation tokens
 	Blobs         Blobs  // recorded file contents, which never change; may be nil
 	LimitError    string // of the last try to remove a connection limit
 	CanaryError   string // why the canary, which should run, could not be started

@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/phases/changes"
 	"migrator/internal/phases/gates"
 )
@@ -31,4 +33,14 @@ func describeRepairOffers(in *Input, _ []subject) Problem {
 
 func repairAct(in *Input) *Act {
 	return act("repair", "Review the repair", cmdline.For(in.Name, "migrator migration repair"))
+}
+
+// staleTokens reports that the repair of the token notifications keeps failing.
+func staleTokens(in *Input, _ []Problem) []Problem {
+	if in.TokenFailure == nil {
+		return nil
+	}
+	return []Problem{{ID: tokensStale, rank: urgent, needsOperator: true, Headline: "ZooKeeper-mode brokers have outdated delegation tokens.",
+		Cause:  humanize.Sentences("they reject new tokens and accept revoked ones, because migrator cannot notify them", sanitize.Cause(in.TokenFailure.Error())),
+		Action: "Allow migrator to create znodes below /delegation_token/token_changes. It retries automatically."}}
 }

@@ -14,6 +14,7 @@ const (
 	notConfirmed      ConditionID = "unconfirmed"
 	quotaStale        ConditionID = "quota-stale"
 	soakReset         ConditionID = "soak-reset"
+	tokensStale       ConditionID = "tokens-stale"
 	zooKeeperDegraded ConditionID = "zookeeper-degraded"
 )
 
@@ -77,6 +78,7 @@ func detectors() []detector {
 		{id: ApplicationStopped, title: "a stopped application", find: findStoppedApplications, describe: describeStoppedApplications},
 		{id: FileEdited, title: "an edited file", delay: raiseAfter, find: findHarmlessEdits, early: harmlessEdits, describe: describeHarmlessEdits},
 		{id: ChangeDiscarded, title: "a discarded change", find: findDiscarded, describe: describeDiscarded},
+		{check: staleTokens},
 		{check: longSync},
 		{check: staleQuotas},
 		{id: SoakStalled, title: "a stalled soak", delay: 2 * time.Minute, find: findStalledSoak, early: pausedSoak, describe: describeStalledSoak},

@@ -42,6 +42,7 @@ var sections = map[ConditionID]string{
 	MetadataMigration:    "troubleshooting.md#the-metadata-migration-is-not-complete",
 	MetadataSync:         "troubleshooting.md#controller-3001-is-syncing-all-metadata-to-zookeeper",
 	quotaStale:           "troubleshooting.md#kafka-has-not-removed-a-quota-from-zookeeper",
+	tokensStale:          "troubleshooting.md#delegation-tokens-during-dual-write",
 	diskEmpty:            "brokers.md#replace-a-disk",
 	"preflight":          "preflight.md",
 	"voters-missing":     "quorum-recover.md",

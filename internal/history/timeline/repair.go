@@ -26,6 +26,8 @@ func describeRepair(r record.Repair) string {
 		return "started " + changes.Named(changes.ID(r.Cleanup)).Name
 	case r.LimitRemoved != nil:
 		return fmt.Sprintf("removed the connection limit that protected the stop of broker %d", *r.LimitRemoved)
+	case r.TokensFrom > 0:
+		return "began to notify the ZooKeeper-mode brokers of changed delegation tokens"
 	case r.Rebalance:
 		return "began to elect the preferred leaders, in place of Kafka's automatic rebalancing"
 	case r.ScramGuards != "":

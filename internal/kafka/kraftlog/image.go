@@ -53,6 +53,8 @@ type Image struct {
 	Scram ScramHistory `json:"-"`
 	// Tokens are the delegation tokens by TokenName.
 	Tokens map[string]Token
+	// TokenChanges has the tokens of a snapshot at its last offset, and the removals before it as far as Scram does.
+	TokenChanges TokenChanges `json:"-"`
 	// NextProducerID is the first producer ID that no broker has been given.
 	NextProducerID int64
 	// Foreign are what has settings of a kind that ZooKeeper does not know.

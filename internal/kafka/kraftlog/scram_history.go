@@ -4,6 +4,8 @@ import (
 	"errors"
 	"maps"
 	"time"
+
+	"migrator/internal/kafka/cluster"
 )
 
 // ScramHistory has the last record of every SCRAM credential, including deleted ones.
@@ -42,7 +44,8 @@ func (f *Fold) beginHistory() {
 	for credential := range f.state.scram.Last {
 		f.state.scram.Last[credential] = ScramWrite{}
 	}
-	if f.state.scram.Partial = f.next > 1; len(f.state.scram.Last) > 0 {
+	mayHideTokens := f.state.migration == cluster.StateMigration // ZooKeeper-mode brokers must learn of revoked ones
+	if f.state.scram.Partial = f.next > 1; len(f.state.scram.Last) > 0 || mayHideTokens {
 		f.history = offsetRange{f.next - scramLookback, f.next}
 	}
 }
@@ -89,6 +92,9 @@ func (s *state) recallCredential(e entry) error {
 		return nil
 	}
 	rec, err := decodeFrame(e)
+	if err == nil && rec.kind == typeRemoveDelegationToken {
+		return s.recallTokenRemoval(rec)
+	}
 	if err != nil || rec.kind != typeUserScramCredential && rec.kind != typeRemoveUserScram {
 		return err
 	}

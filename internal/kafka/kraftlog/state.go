@@ -29,6 +29,7 @@ type state struct {
 	foreign map[Foreign]map[string]string
 
 	tokens         map[string]Token
+	tokenChanges   TokenChanges
 	nextProducerID int64
 
 	scram     ScramHistory
@@ -76,7 +77,7 @@ func (s *state) share() Image {
 		Features: maps.Clone(s.features), Other: maps.Clone(s.other),
 		Topics: maps.Clone(s.topics), TopicConfigs: maps.Clone(s.configs.topics),
 		BrokerConfigs: brokers, BrokerDefaults: maps.Clone(s.configs.defaults),
-		Tokens: maps.Clone(s.tokens), NextProducerID: s.nextProducerID, Scram: s.scram,
+		Tokens: maps.Clone(s.tokens), TokenChanges: s.tokenChanges, NextProducerID: s.nextProducerID, Scram: s.scram,
 		Carried: s.carried, Foreign: slices.SortedFunc(maps.Keys(s.foreign), Foreign.compare),
 	}
 }

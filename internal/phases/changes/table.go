@@ -16,6 +16,7 @@ const (
 	SuspendedRebalancing ID = "suspended-rebalancing"
 	PartitionStates      ID = "partition-states"
 	ScramGuards          ID = "scram-guards"
+	TokenNotifications   ID = "token-notifications"
 	OldNotifications     ID = "old-notifications"
 )
 
@@ -109,6 +110,12 @@ var table = []Change{{
 	What: "The SCRAM users [`migrator-guard-*`](../troubleshooting.md#scram-users-named-migrator-guard-appear)",
 	When: "If a credential was deleted, or the metadata log cannot rule that out", Why: "A starting KRaft node could lose all credentials.",
 	Undo: "A revert to `initial`. After `finalize` they are needed for six more hours, and the status shows the command.",
+}, {
+	ID: TokenNotifications, Scope: Repair, Name: "the change notifications for delegation tokens",
+	What: "A notification is created under `/delegation_token/token_changes`.",
+	When: "For each token after the metadata migration, and when one is created, renewed or revoked, while a broker is in a ZooKeeper mode",
+	Why:  "Kafka omits the notification, so ZooKeeper-mode brokers reject new tokens and accept revoked ones.",
+	Undo: "Nothing to undo. ZooKeeper-mode brokers delete old notifications.",
 }, {
 	ID: OldNotifications, Scope: Repair, Name: "the deletion of old change notifications",
 	What: "Config and ACL change notifications that are older than 15 minutes are deleted.",

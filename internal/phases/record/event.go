@@ -122,6 +122,8 @@ type Repair struct {
 	Partitions string `json:"partitions"` // abbreviated, for the history
 	// ScramGuards lists the mechanisms for which the guard users are created.
 	ScramGuards string `json:"scram_guards,omitempty"`
+	// TokensFrom is the metadata log offset from which changed delegation tokens get notifications. Earlier ones have them.
+	TokensFrom int64 `json:"tokens_from,omitempty"`
 	// Rebalance is a preferred leader election in place of Kafka's automatic one.
 	Rebalance bool `json:"rebalance,omitempty"`
 	// LimitRemoved is the broker whose connection limit has been removed. The intent of its stop has announced that.

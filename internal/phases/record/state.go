@@ -46,6 +46,8 @@ type State struct {
 	Accepted []gates.Acceptance
 	// Allowed are the repairs that an operator has approved, as changes.ID.
 	Allowed []string
+	// TokensNotified is the offset before the newest Repair.TokensFrom of this attempt.
+	TokensNotified int64
 	// Rehearsals that were registered, in any attempt.
 	Rehearsals []gates.Rehearsal
 	Took       map[plan.StepKind][]time.Duration

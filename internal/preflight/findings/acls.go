@@ -149,13 +149,16 @@ func (l *look) tokens() int {
 	return n
 }
 
+const keepTokensCurrent = "Keep the service running from load until the last broker is in KRaft mode: it writes the missing notifications. " +
+	"With procedure: documented, approve that repair when the status offers it. The tokens are migrated, and the controllers get the brokers' key."
+
 var delegationTokens = row{Row{Code: "MIG265", Severity: Info, Copy: true, Title: "The cluster has delegation tokens.",
-	Why:       "The controllers need the brokers' secret key to verify them.",
+	Why:       "The controllers need the brokers' secret key to verify them. During dual write, Kafka does not notify ZooKeeper-mode brokers of new, renewed or revoked tokens.",
 	Reference: "KAFKA-15219"}, checkDelegationTokens}
 
 func checkDelegationTokens(l *look) {
 	if n := l.tokens(); n > 0 {
-		l.found("/delegation_token/tokens", fmt.Sprintf("%d tokens", n), "No action is needed. The tokens are migrated, and the controllers get the brokers' delegation.token.secret.key.")
+		l.found("/delegation_token/tokens", fmt.Sprintf("%d tokens", n), keepTokensCurrent)
 	}
 }
 

@@ -179,6 +179,7 @@ func (l *Life) auditAvailability(t execute.Task, n *node, what string) {
 	c := l.c
 	c.auditTopicIDs(n, what)
 	c.auditFailover(n, what)
+	l.auditTokens(n, what)
 	l.auditScram(t.Step, what)
 	for _, cfg := range c.cfg.Nodes {
 		other := c.nodes[cfg.ID]

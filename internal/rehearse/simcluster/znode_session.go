@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/go-zookeeper/zk"
@@ -124,14 +125,17 @@ func (s session) validate(changes []change) error {
 		case c.next != nil:
 			*c.next = znode{data: c.next.data, version: old.version + 1, owner: old.owner, session: old.session, created: old.created}
 		}
-		pending[c.path] = c.next
+		if path.Dir(c.path) != tokenChangesZnode { // those are sequential
+			pending[c.path] = c.next
+		}
 	}
 	return nil
 }
 
 // isKafkaState is false for the lock, the marker and the notifications, which the service maintains outside a plan.
 func isKafkaState(name string) bool {
-	return !strings.HasPrefix(name, "/migrator") && !strings.HasPrefix(name, noticesZnode) && !strings.HasPrefix(name, "/admin")
+	unplanned := []string{"/migrator", noticesZnode, tokenChangesZnode, "/admin"}
+	return !slices.ContainsFunc(unplanned, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 }
 
 // znodeKind names a znode in a trace, without the numbers that differ between runs.

@@ -109,6 +109,8 @@ func (c *Cluster) znodeAt(name string) (_ znode, exists bool) {
 		return znode{data: []byte(cluster.HoldData)}, z.held
 	case name == staleQuotaZnode, name == topicsZnode:
 		return znode{}, true
+	case name == tokenChangesZnode:
+		return znode{}, !z.tokens.denied
 	case name == noticesZnode:
 		return znode{children: len(z.childrenOf(name))}, true
 	case at.topic == nil:
@@ -146,6 +148,8 @@ func (c *Cluster) putZnode(name string, n znode) {
 		}
 	case name == staleQuotaZnode:
 		z.staleQuota = false
+	case path.Dir(name) == tokenChangesZnode:
+		z.notifyToken(string(n.data))
 	case at.topic == nil:
 		z.others[name] = n
 	case at.depth == 0 && strings.Contains(string(n.data), `"topic_id":"`+at.id+`"`):

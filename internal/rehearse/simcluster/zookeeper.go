@@ -16,6 +16,7 @@ type zookeeper struct {
 	held       bool // the placeholder topic exists
 	staleQuota bool
 	direct     directConfig
+	tokens     tokens
 	others     map[string]znode // those that no field describes
 	syncs      int32            // full syncs so far
 	members    []bool           // which serve
