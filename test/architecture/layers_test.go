@@ -86,7 +86,9 @@ func owners() []owner {
 	const records = "internal/rehearse/simcluster/simlog"
 	const fakes = "test/simwire" // the other end of the wire
 	return []owner{
-		{"github.com/go-zookeeper/zk", []string{"internal/zkread", "internal/rehearse/simcluster/znode_session.go", "internal/engine/execute/znode.go", "internal/engine/execute/znode_keeper.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_topicids.go", "internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_expiry.go", "internal/engine/execute/znode_states.go", "internal/engine/execute/znode_hold.go", "internal/engine/execute/znode_quotas.go", "internal/engine/execute/znode_guards.go", "internal/engine/execute/znode_raise.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}, "reading ZooKeeper is one package; writes stand in few files: the migration's, a restore's, and those to a throwaway cluster"},
+		{"github.com/go-zookeeper/zk", []string{"internal/zkread", "internal/rehearse/simcluster/znode_session.go", "internal/engine/execute/znode.go", "internal/engine/execute/znode_keeper.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_topicids.go",
+			"internal/engine/execute/znode_tokens.go",
+			"internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_expiry.go", "internal/engine/execute/znode_states.go", "internal/engine/execute/znode_hold.go", "internal/engine/execute/znode_quotas.go", "internal/engine/execute/znode_guards.go", "internal/engine/execute/znode_raise.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}, "reading ZooKeeper is one package; writes stand in few files: the migration's, a restore's, and those to a throwaway cluster"},
 		{"github.com/klauspost/compress", []string{"internal/zkread/znodebackup"}, wire},
 		{"filippo.io/age", []string{"internal/zkread/znodebackup"}, wire},
 		{"github.com/twmb/franz-go/pkg/kbin", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kafkaadmin", "internal/kafka/kraftlog", records, fakes}, wire},
@@ -163,7 +165,9 @@ var writes = []string{"Create", "CreateContainer", "CreateTTL", "CreateProtected
 
 func TestOnlyFewFilesWriteToZooKeeper(t *testing.T) {
 	// permissions.go tries rights with writes of a version that no znode has.
-	writers := []string{"internal/zkread/permissions.go", "internal/engine/execute/znode.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_topicids.go", "internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_expiry.go", "internal/engine/execute/znode_states.go", "internal/engine/execute/znode_hold.go", "internal/engine/execute/znode_quotas.go", "internal/engine/execute/znode_guards.go", "internal/engine/execute/znode_raise.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}
+	writers := []string{"internal/zkread/permissions.go", "internal/engine/execute/znode.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_topicids.go",
+		"internal/engine/execute/znode_tokens.go",
+		"internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_expiry.go", "internal/engine/execute/znode_states.go", "internal/engine/execute/znode_hold.go", "internal/engine/execute/znode_quotas.go", "internal/engine/execute/znode_guards.go", "internal/engine/execute/znode_raise.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}
 	for _, f := range sources(t) {
 		if _, ok := f.nameOf("github.com/go-zookeeper/zk"); !ok || slices.Contains(writers, f.at) {
 			continue

@@ -31,7 +31,9 @@ func TestAdopt_KeepsConfigsThatOnlyZooKeeperHas(t *testing.T) {
 
 	starts := op.starts(h.c.ControllerIDs())
 	op.advance(op.status())
-	op.until("the restart waits", time.Minute, func() bool { return gateMentions(op.status(), gates.FailoverSafe, "fail", "ledger", "999000000") })
+	op.until("the restart waits", time.Minute, func() bool {
+		return gateMentions(op.status(), gates.FailoverSafe, "fail", "ledger", "999000000")
+	})
 	op.polls(3)
 	op.startedSince(starts, 0)
 	s := op.status()

@@ -105,6 +105,6 @@ func (r *tokenRepair) failed() error {
 func hasZooKeeperModeBroker(snap facts.Snapshot) bool {
 	registered, known := snap.Registered.Get()
 	log, _ := snap.Log.Get()
-	migrating := slices.ContainsFunc(slices.Collect(maps.Values(log.Image.Brokers)), func(b kraftlog.Broker) bool { return b.MigratingZK && !b.Fenced })
-	return !known || len(registered) > 0 || migrating
+	migrating := func(b kraftlog.Broker) bool { return b.MigratingZK && !b.Fenced }
+	return !known || len(registered) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(log.Image.Brokers)), migrating)
 }

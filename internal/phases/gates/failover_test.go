@@ -89,13 +89,9 @@ func TestFailoverSafe_NeedsANewAndCompleteComparison(t *testing.T) {
 	}{
 		"a new scan":             {func(_, v *View) { opened(v, time.Second) }, Pass},
 		"a scan before the step": {func(first, v *View) { opened(v, time.Second); v.Snapshot.ZKTopics = first.Snapshot.ZKTopics }, Unknown},
-		"a scan that ended long ago": {func(first, v *View) {
-			opened(v, time.Minute)
-			v.Snapshot.ZKTopics, v.Now = first.Snapshot.ZKTopics, moment.Add(stopAfterScan)
-		}, Unknown},
-		"a change in one scan": {func(_, v *View) { withSettings(v, kraftlog.Settings{ordersConfig: {"retention.ms": "9"}}, nil) }, Unknown},
-		"no log":               {func(_, v *View) { v.Snapshot.Log = unknown[facts.Log]() }, Unknown},
-		"unreadable configs":   {func(_, v *View) { unreadable(v) }, Unknown},
+		"a change in one scan":   {func(_, v *View) { withSettings(v, kraftlog.Settings{ordersConfig: {"retention.ms": "9"}}, nil) }, Unknown},
+		"no log":                 {func(_, v *View) { v.Snapshot.Log = unknown[facts.Log]() }, Unknown},
+		"unreadable configs":     {func(_, v *View) { unreadable(v) }, Unknown},
 		"for minutes, which an operator can override": {func(first, v *View) {
 			unreadable(first)
 			unreadable(v)

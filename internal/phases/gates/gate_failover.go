@@ -19,13 +19,8 @@ var failoverSafeGate = availability(FailoverSafe, "MIG510", "A controller failov
 	with(Profile{Traits: SlowToRead | ReadOnDemand, Remedy: ReconcileStores,
 		ManualCheck: "during dual write, every change that a tool has made with --zookeeper was repeated with --bootstrap-server"})
 
-const (
-	// stopAfterScan is how long after the end of a scan a stop may rely on it. A limit on the scan's
-	// beginning could not be met on a large cluster.
-	stopAfterScan = 3 * time.Second
-	// unscannedLimit turns scans that keep failing into a failure, because an unknown gate cannot be overridden.
-	unscannedLimit = 2 * time.Minute
-)
+// unscannedLimit turns scans that keep failing into a failure, because an unknown gate cannot be overridden.
+const unscannedLimit = 2 * time.Minute
 
 func judgeFailoverSafe(l *look) {
 	l.todo = directChangesToDo(l.migration())
@@ -75,7 +70,7 @@ func (l *look) causesFailover() bool {
 	return !known || l.inBatch(leader.ID) || losesMajority
 }
 
-// requireNewComparison wants, for the stop itself, a scan that began after its step and has just ended.
+// requireNewComparison wants, for the stop itself, a scan that began after its step was opened.
 func (l *look) requireNewComparison() {
 	scan, p := l.v.Snapshot.ZKTopics, l.v.Memory.parity
 	zk, ok := useAged(l, "topics in ZooKeeper", scan, topicsRule(l.v))
@@ -83,9 +78,7 @@ func (l *look) requireNewComparison() {
 		return
 	}
 	l.knowsSettings(zk)
-	step := cmp.Or(l.v.Step, &Step{})
-	outdated := step.Opened && (p.scan.Before(step.OpenedAt) || l.v.Now.Sub(p.compared) > stopAfterScan)
-	if outdated || p.scan.Before(scan.Begun()) {
+	if step := cmp.Or(l.v.Step, &Step{}); p.scan.Before(step.OpenedAt) || p.scan.Before(scan.Begun()) {
 		l.unsure("waiting for a new comparison of ZooKeeper with the metadata log")
 	}
 }

@@ -24,7 +24,6 @@ const parityLook = time.Second
 // later, everything written since would look like a difference.
 type parityMemory struct {
 	scan      time.Time // begun of the compared scan; zero: none yet
-	compared  time.Time // when the scan had ended, at the latest
 	last      Comparison
 	streaks   streaks
 	direct    streaks // those that a failover discards
@@ -44,7 +43,7 @@ func (p parityMemory) observe(v *View) parityMemory {
 	}
 	found := Compare(zk, lg.Image, deleting, v.Settings.CanaryTopic, p.last)
 	found.epoch = lg.Epoch
-	next := parityMemory{scan: scan.Begun(), compared: v.Now, last: found, streaks: p.streaks.next(found, scan.Begun(), v.Accepted)}
+	next := parityMemory{scan: scan.Begun(), last: found, streaks: p.streaks.next(found, scan.Begun(), v.Accepted)}
 	next.direct, next.discarded = next.streaks.direct(lg.Image), p.withDiscarded(next, lg)
 	if len(found.Pending) > 0 {
 		next.oldest = slices.MinFunc(found.Pending, func(a, b Pending) int { return cmp.Compare(a.Offset, b.Offset) }).Offset

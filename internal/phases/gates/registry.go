@@ -87,7 +87,8 @@ var table = []gate{
 
 	quorumFormedGate, controllersRegGate, metadataVersionGate, preMigrationGate, migrationFreshGate, controllerLoginsGate, topicIDsStoredGate, metadataFitsGate,
 
-	brokersRegisteredGate, othersReadyGate, stateMigrationGate, holderKRaftGate, dualWriteGate, metadataWriteGate, parityGate, failoverSafeGate,
+	brokersRegisteredGate, othersReadyGate, stateMigrationGate, holderKRaftGate, dualWriteGate, metadataWriteGate, parityGate,
+	failoverSafeGate,
 
 	noOtherDownGate, quorumHeadroomGate, isrWithoutGate, isrFullGate, noReassignGate, batchFileGate, settingsKnownGate, ownCommandGate, clientsServedGate, scramReplayGate, brokersHealthyGate, editsSafeGate,
 
