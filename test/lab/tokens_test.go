@@ -103,7 +103,7 @@ func TestTokens_ChangesReachZooKeeperModeBrokers(t *testing.T) {
 	t.Parallel()
 	const listener = "SASL_PLAINTEXT://127.0.0.1:{port}"
 	h := &manualMigration{t: t}
-	h.c = startCluster(t, lab.Options{Brokers: 2, Controllers: 1, ExtraController: []string{"metadata.log.max.snapshot.interval.ms=2000"}, ExtraBroker: []string{
+	h.c = startCluster(t, lab.Options{Brokers: 2, ExtraController: []string{"metadata.log.max.snapshot.interval.ms=2000"}, ExtraBroker: []string{
 		"listeners=" + listener, "advertised.listeners=" + listener,
 		"security.inter.broker.protocol=SASL_PLAINTEXT", "sasl.mechanism.inter.broker.protocol=PLAIN", "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256",
 		"listener.name.sasl_plaintext.plain.sasl.jaas.config=" + manualLogins(), "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=" + scramModule + ";",

@@ -36,6 +36,7 @@ func BuildConfigRepair(name, clusterID string, phase cluster.Phase, direct []gat
 		values := sha256.Sum256(fmt.Appendf(nil, "%q %q", d.Znode, d.Differences)) // the digest covers the ID
 		b.Steps = append(b.Steps, b.whole(plan.Step{ID: fmt.Sprintf("configs-%x", values[:8]), Kind: plan.Repair,
 			Sentence: "make the metadata log match ZooKeeper, through the brokers: " + strings.Join(d.Differences, "; "),
+			Warnings: []string{"A config that only the metadata log has is deleted. The values apply at once, so a shorter retention deletes records."},
 			Undo:     "set the previous values with kafka-configs.sh --bootstrap-server"}))
 	}
 	return plan.Plan{Name: name, ClusterID: clusterID, Phase: phase, Of: string(plan.Repair), Steps: b.Steps}.Seal()

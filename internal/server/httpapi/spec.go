@@ -123,7 +123,7 @@ func describeVerb(verb string) string {
 		"pause":   "stop no further node; a restart that has begun is completed", "resume": "resume a paused migration", "retry": "retry a blocked step",
 		"drill": "stop the active controller on purpose and measure the failover", "revert": "revert the migration; without a digest, the error response contains the plan",
 		"node":      "add, replace or remove a broker, restart nodes, or accept edited files",
-		"repair":    "write lost topic IDs back to ZooKeeper; without a digest, the error response contains the plan",
+		"repair":    "approve a repair of the metadata in ZooKeeper or in the metadata log; without a digest, the error response contains the plan",
 		"abandon":   "end the running plan at a step that has changed nothing",
 		"withdraw":  "cancel a scheduled plan, a first approval or an override",
 		"rehearsal": "register a successful rehearsal",
