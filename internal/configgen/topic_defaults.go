@@ -2,7 +2,6 @@ package configgen
 
 import (
 	"slices"
-	"strings"
 
 	"migrator/internal/kafka/configdef"
 )
@@ -70,13 +69,4 @@ func withTopicDefaults(rows []row, s Settings) []row {
 // setInAnyUnit lets log.retention.hours in a node's `settings` win over the brokers' log.retention.ms.
 func setInAnyUnit(extra []Setting, key string) bool {
 	return slices.ContainsFunc(extra, func(e Setting) bool { return Counted(e.Key) == Counted(key) })
-}
-
-// AsInRelease12 leaves out what release 1.2.0 did not give the controllers.
-func (s Settings) AsInRelease12() Settings {
-	s.Dynamic, s.InterBroker.TopicDefaults = nil, nil
-	s.InterBroker.Carried = slices.DeleteFunc(slices.Clone(s.InterBroker.Carried), func(c Setting) bool {
-		return strings.HasPrefix(c.Key, quotaCallbackPrefix)
-	})
-	return s
 }

@@ -9,7 +9,6 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/planner"
-	"migrator/internal/phases/record"
 )
 
 func withBrokerLines(s facts.Snapshot, lines string) facts.Snapshot {
@@ -45,7 +44,7 @@ func TestBuild_ControllersGetTheEffectiveTopicDefaults(t *testing.T) {
 	}
 
 	s := begin(t).approved(b.Plan).s
-	s.Run.Rendering = b.Rendering(m)
+	s.Run.Rendering = planner.RenderingOf(m)
 	contents := func(sha string) ([]byte, error) { return b.Contents[sha], nil }
 	if conflicts, sure := planner.Rerendered(s, m, withDynamic(snap, "log.retention.ms", "7"), contents, nil); len(conflicts) > 0 || !sure {
 		t.Errorf("a changed dynamic config cancels the running plan: %q, certain %t", conflicts, sure)
@@ -57,31 +56,5 @@ func TestBuild_InitialRequiresTheDynamicConfigs(t *testing.T) {
 	snap.Dynamic = unknown[map[string]map[string]*string]("not allowed")
 	if _, err := planner.Build(inputs(cluster.Initial, snap)); err == nil || !strings.Contains(err.Error(), "not allowed") {
 		t.Errorf("got %v", err)
-	}
-}
-
-func TestBuildScheduled_KeepsTheFilesOfRelease12(t *testing.T) {
-	approved := built(t, cluster.Initial, atRest()).Plan.Digest // release 1.2.0 ignored the following configs
-	snap := withBrokerLines(atRest(), "message.max.bytes=5000000\nclient.quota.callback.class=com.acme.Quota\n")
-	in := inputs(cluster.Initial, withDynamic(snap, "log.retention.ms", "-1"), func(in *planner.Inputs) { in.Memo = new(planner.Memo) })
-	schedule := func(digest string) planner.Built {
-		b, err := planner.BuildScheduled(in, &record.Schedule{Scheduled: record.Scheduled{Digest: digest}})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return b
-	}
-	if file := plannedFile(schedule("another"), 3001); !strings.Contains(file, "message.max.bytes") {
-		t.Errorf("another approval gets the earlier file:\n%s", file)
-	}
-	b := schedule(approved)
-	if b.Plan.Digest != approved {
-		t.Fatalf("the approval is canceled for this file:\n%s", plannedFile(b, 3001))
-	}
-	s := begin(t).approved(b.Plan).s
-	s.Run.Rendering = b.Rendering(migration())
-	contents := func(sha string) ([]byte, error) { return b.Contents[sha], nil }
-	if conflicts, sure := planner.Rerendered(s, migration(), in.Snapshot, contents, nil); len(conflicts) > 0 || !sure {
-		t.Errorf("conflicts %q, certain %t", conflicts, sure)
 	}
 }

@@ -52,7 +52,9 @@ func TestLoad_RestartsARestoredControllerFirst(t *testing.T) {
 		return strings.Contains(originals[restored], line)
 	})
 	op.restartWithFile(other, originals[other]+strings.Join(added, ""))
-	op.until("the takeover", 2*time.Minute, func() bool { return strings.Contains(string(op.znode("/controller").Data), `"version":2,"brokerid":300`) })
+	op.until("the takeover", 2*time.Minute, func() bool {
+		return strings.Contains(string(op.znode("/controller").Data), `"version":2,"brokerid":300`)
+	})
 	op.restartWithFile(other, originals[other])
 	op.until("the status offers the restart", 2*time.Minute, func() bool {
 		s := op.status()

@@ -82,9 +82,9 @@ func TestTokens_AreComparedAndDeniedProbesDoNotBlock(t *testing.T) {
 // tokenLogins returns the brokers that accept a token.
 func (op *operator) tokenLogins(token kadm.DelegationToken) (accepting []int32) {
 	auth := saslscram.Auth{User: token.TokenID, Pass: base64.StdEncoding.EncodeToString(token.HMAC), IsToken: true}
-	for _, id := range op.c.BrokerIDs() {
-		listener, _ := op.property(id, "advertised.listeners")
-		client, err := kgo.NewClient(kgo.SeedBrokers(strings.TrimPrefix(listener, "SASL_PLAINTEXT://")), kgo.SASL(auth.AsSha256Mechanism()))
+	addresses := listenerAddresses(op.t, op.c, "SASL_PLAINTEXT")
+	for i, id := range op.c.BrokerIDs() {
+		client, err := kgo.NewClient(kgo.SeedBrokers(addresses[i]), kgo.SASL(auth.AsSha256Mechanism()))
 		if err != nil {
 			op.t.Fatal(err)
 		}

@@ -37,6 +37,8 @@ areas:
     - internal/*/*/upgrade.go
     - internal/engine/execute/install.go
     - internal/engine/observe/oldclients.go
+    - internal/engine/observe/request_logger.go
+    - internal/engine/*/requestlog.go
 
 groups:
   - name: simulation
@@ -56,7 +58,7 @@ groups:
 
   - name: operations
     tier: area
-    suites: [migration, small-clusters, members, applications, disks, adaptive, full-sync, churn, reload, standby, fleet, handover]
+    suites: [migration, small-clusters, members, applications, ecosystem, disks, adaptive, full-sync, churn, reload, standby, fleet, handover]
     covers:
       - cmd/migrator
       - "!cmd/migrator/quorum*"
@@ -253,6 +255,7 @@ suites:
       - TestUpgrade_AfterFinalizeWithZooKeeperOff
       - TestAnOlderReleaseIsRefusedAndMigratesOnceItRuns39
       - TestFirstRelease_RollingRestartsResume
+      - TestOldClients_ABusyProducerCannotFillTheLogDisk
 
   - name: releases
     package: test/lab
@@ -383,6 +386,9 @@ suites:
       - TestOutcomes_BrokersThatCannotLogInToTheControllerAreCritical
       - TestOutcomes_TopicsThatNoBrokerReceivedAreCriticalAndRepaired
       - TestTieredStorage_ABrokerWhoseManagerFailsGetsNoLeaders
+      - TestLoad_RestartsARestoredControllerFirst
+      - TestAdopt_KeepsConfigsThatOnlyZooKeeperHas
+      - TestTokens_ChangesReachZooKeeperModeBrokers
       - TestQuote_AuthorizerThatIsNeverReady
       - TestQuote_NoAuthOfTheActiveController
       - TestQuote_TheFailedDiskOfABrokerThatExits
@@ -450,6 +456,7 @@ suites:
     package: test/lab
     tests:
       - TestAccept_EditsSurviveARestartAndARevert
+      - TestRestart_RestoresABrokerWhoseEditNamesAMissingClass
       - TestMembers_AddReplaceAndRemoveInEveryPhase
       - TestTenants_ChangesAndDeletionsInEveryPhase
 
@@ -459,6 +466,11 @@ suites:
     tests:
       - TestAcksOne_HybridLosesNoMoreThanLoad
       - TestProtectedStop_ServiceIsKilledAtEachStep
+
+  - name: ecosystem
+    package: test/lab
+    tests:
+      - TestEcosystem_ConnectMirrorMakerTieredTopicsAndTokensLoseNothing
 
   - name: applications
     prepare: sh test/nightly/tools.sh kcat:kcat
@@ -520,6 +532,7 @@ suites:
       - TestKafkaTakesEveryRenderedFile
       - TestRender_KafkaAcceptsEveryMode
       - TestRetention_OldRecordsSurviveMigration
+      - TestCreateTopics_UsesTheBrokersTopicDefaults
       - TestClientMetrics_SubscriptionBlocksUntilDeleted
       - TestPreflight_BlocksFatalDynamicConfigs
       - TestControllerFault_UnparsableConfigValue
@@ -565,6 +578,7 @@ suites:
       - TestMetadataLogFromOutside
       - TestACompleteRoundOfAClusterInInitial
       - TestPreflightNamesEachFault
+      - TestImmutableFile_BlocksPreflightAndTheStop
       - TestZooKeeperReads
       - TestConfigTables_MatchKafka
       - TestLeaderSkew_MatchesKafkasPlacer

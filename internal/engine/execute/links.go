@@ -31,7 +31,6 @@ type ZooKeeper interface {
 	ControllerEpoch(context.Context) (zkread.Epoch, error)
 	Migration(context.Context) (zkread.Migration, error)
 	Brokers(context.Context) ([]zkread.BrokerRegistration, error)
-	Config(ctx context.Context, kind, name string) (config map[string]string, present bool, err error)
 	Registered(ctx context.Context, broker int32) (bool, error)
 	Topics(ctx context.Context, names []string) (map[string]zkread.Topic, error)
 	PartitionStates(context.Context, map[string]zkread.Topic) (map[string]map[int32]zkread.PartitionState, error)

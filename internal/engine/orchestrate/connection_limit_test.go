@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/configgen"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -90,6 +91,16 @@ func TestProtectedStop_IsUsedOnlyWhereRecordsWouldBeLost(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestProtectedStop_PlanNamesTheRebalancingOfAdoptedControllers(t *testing.T) {
+	t.Parallel()
+	checkpointOf(t, "hybrid", withAcksOne()).fork(t, func(f *fixture) {
+		f.byHand(configgen.RebalanceIntervalKey, func() {})
+		if warnings := warningsOf(f.reach(isOffered("hybrid"))); !strings.Contains(warnings, configgen.SuspendedRebalancing) {
+			f.t.Errorf("the plan warns: %q", warnings)
+		}
+	})
 }
 
 func TestProtectedStop_EndsItsLimit(t *testing.T) {

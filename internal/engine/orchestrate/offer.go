@@ -34,7 +34,7 @@ func (e *evaluator) makeOffer() offer {
 	}
 	in := planner.Inputs{Migration: e.rec.live, Snapshot: e.Snapshot, ClusterID: e.rec.state.ClusterID, Attempt: e.rec.state.Attempt, Plan: next,
 		Located: e.Located.Phase, DrillsPassed: e.rec.state.PassedDrills(e.cfg.Drill.Counted(next.To)), Hooked: e.rec.state.HookedNodes(), Took: took(e.rec.state), Nodes: e.rec.state.Nodes, Memo: &e.memo}
-	built, err := planner.BuildScheduled(in, e.rec.state.Scheduled)
+	built, err := planner.Build(in)
 	if err != nil {
 		return offer{why: err.Error(), fault: err.Error()}
 	}
@@ -112,6 +112,6 @@ func (x *runner) approve(built *planner.Built, by Command) bool {
 	}
 	x.eval.conflicts, x.eval.lost.why = nil, nil // they are about the plan that this one replaces
 	return x.rec.append(record.KindApproved, by.Actor, record.Body{From: by.From, Grant: by.Grant, Approved: &record.Approved{Plan: built.Plan, Confirmed: by.Confirm, First: x.rec.firstApproval(built.Plan, by),
-		Rendering: built.Rendering(x.rec.live), ForeignOffset: built.Plan.Revert && gates.ForeignOffset(x.eval.Snapshot),
+		Rendering: planner.RenderingOf(x.rec.live), ForeignOffset: built.Plan.Revert && gates.ForeignOffset(x.eval.Snapshot),
 		Short: short, NotPreferred: notPreferred, Files: files, Verdicts: x.eval.seenVerdicts(phases.EnterKey(built.Plan.Called()))}})
 }

@@ -60,6 +60,15 @@ func TestTokenRepair_InLoad(t *testing.T) {
 			f.start()
 			f.expectTokens(0, 1)
 		},
+		"a restart repeats only the notifications since the last journal entry": func(f *fixture) {
+			f.changeToken("old")
+			f.expectTokens(0, 1)
+			time.Sleep(time.Hour)
+			f.changeToken(secretTokenID)
+			f.expectTokens(0, 2)
+			f.restart()
+			f.expectTokens(0, 3)
+		},
 		"a failure is reported, and retried until after the handover of a revert": func(f *fixture) {
 			f.c.DenyTokenNotifications(true)
 			f.changeToken(secretTokenID)

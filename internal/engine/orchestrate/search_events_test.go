@@ -40,7 +40,7 @@ type event struct {
 // lastingTrouble is the duration of the fault that precedes a scheduled plan.
 const lastingTrouble = time.Minute
 
-var searchEvents = slices.Concat(generalEvents, decisionEvents)
+var searchEvents = slices.Concat(generalEvents, decisionEvents, bookkeepingEvents)
 
 var generalEvents = []event{
 	{name: "pause", verb: orchestrate.Pause, apply: (*searchRun).pause},

@@ -99,6 +99,8 @@ func hostScenarios() []*scenario {
 		{name: "systemd-drill", plan: "dual-write", kind: plan.DrillStep, options: systemd},
 		{name: "systemd-stop", plan: backToInitial, kind: plan.StopControllers, options: systemd, revertAt: isOffered("hybrid"), only: "kill window-end"},
 		{name: "init-roll", plan: "hybrid", kind: plan.Roll, options: simcluster.Options{Manager: simcluster.InitScript, LogCommands: true}},
+		{name: "tiered-roll", plan: "hybrid", kind: plan.Roll, only: "kill pause takeover revert",
+			options: simcluster.Options{Tiered: true, Roll: config.Roll{Batch: "node", Leaders: config.AfterBatch}}},
 		{name: "only-controller", plan: "dual-write", kind: plan.DrillStep, options: simcluster.Options{Controllers: 1}, only: "kill pause"},
 		{name: "notifications", plan: "dual-write", kind: plan.SoakEnd, options: simcluster.Options{Notices: true}, stopsNothing: true, only: "kill takeover"},
 		{name: "install-roll", plan: catalog.Software, kind: plan.Roll, options: simcluster.Options{From: "3.6.2", Manager: simcluster.Systemd}},

@@ -14,6 +14,8 @@ type theme struct {
 }
 
 var searchThemes = []theme{
+	{"broker-roll protected-stop load-roll install-roll adaptive-batch drill exit-roll restore-hybrid restore-load", "journal-full", "kill sigterm"},
+	{"exit-roll restore-hybrid restore-load restore-revert", "bystander-unreachable", ""},
 	{"broker-roll", "override", "fault-recurs override-withdrawn revert kill controller-fails"},
 	{"broker-roll", "revert-requested", "kill sigterm takeover resume fleet-commands two-approvers broker-fails"},
 	{"load-roll controller-roll drill", "revert-requested", "kill"},
@@ -49,7 +51,7 @@ var searchThemes = []theme{
 func listed(names, name string) bool { return slices.Contains(strings.Fields(names), name) }
 
 func (e event) isDecision() bool {
-	return slices.ContainsFunc(decisionEvents, func(d event) bool { return d.name == e.name })
+	return slices.ContainsFunc(slices.Concat(decisionEvents, bookkeepingEvents), func(d event) bool { return d.name == e.name })
 }
 
 // general reports whether the scenario pairs an event with every other general one.

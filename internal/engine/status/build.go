@@ -132,7 +132,8 @@ func Build(in Input) Status {
 		s.Blocked = &Reason{What: b.What, ToDo: b.ToDo, At: b.At, Gate: b.Gate, Step: b.Step, Automatic: b.Automatic() && !b.AwaitsLock()}
 	}
 	if in.Broken != "" {
-		s.Blocked = &Reason{What: "journal: " + in.Broken, ToDo: "no further action runs; free space in the data directory, then restart the service", At: in.Now, Journal: true}
+		s.Blocked = &Reason{What: "journal: " + in.Broken, ToDo: "only nodes that are down are brought back; free space in the data directory, then restart the service",
+			At: in.Now, Journal: true}
 	}
 	s.Story = tell(in, s, detected)
 	s.Approvals = approvalsOf(in)

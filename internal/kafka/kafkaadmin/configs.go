@@ -2,11 +2,12 @@ package kafkaadmin
 
 import (
 	"context"
-	"errors"
-	"fmt"
+	"strconv"
 
-	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"migrator/internal/kafka/kafkaread"
 )
 
 // ConfigChange changes dynamic configs of one topic or broker.
@@ -23,28 +24,25 @@ func AlterConfigs(ctx context.Context, c Cluster, change ConfigChange) error {
 		return err
 	}
 	defer client.Close()
-	resource := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: change.Name}
+	kind := kmsg.ConfigResourceTypeTopic
 	if change.Broker {
-		resource.ResourceType = kmsg.ConfigResourceTypeBroker
+		kind = kmsg.ConfigResourceTypeBroker
 	}
-	for key, value := range change.Values {
-		config := kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: key, Op: kmsg.IncrementalAlterConfigOpSet, Value: value}
-		if value == nil {
-			config.Op = kmsg.IncrementalAlterConfigOpDelete
-		}
-		resource.Configs = append(resource.Configs, config)
-	}
-	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-	req.Resources = append(req.Resources, resource)
-	resp, err := req.RequestWith(ctx, client)
+	return alter(ctx, client, kind, change.Name, change.Values)
+}
+
+// AlterBroker changes a broker's dynamic configs through the active controller, which also works
+// while that broker is down or accepts no connection. A nil value deletes its key.
+func AlterBroker(ctx context.Context, leader Cluster, broker int32, change map[string]*string) error {
+	return sendToLeader(leader, func(b *kgo.Broker) error {
+		return alter(ctx, b, kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(broker)), change)
+	})
+}
+
+func alter(ctx context.Context, to kmsg.Requestor, kind kmsg.ConfigResourceType, name string, change map[string]*string) error {
+	resp, err := kafkaread.ConfigRequest(kind, name, change).RequestWith(ctx, to)
 	if err != nil {
 		return err
 	}
-	if len(resp.Resources) != 1 {
-		return errors.New("the response has no result")
-	}
-	if err := kerr.ErrorForCode(resp.Resources[0].ErrorCode); err != nil {
-		return fmt.Errorf("Kafka rejected the change: %w", err) // the broker's own message may quote other configs
-	}
-	return nil
+	return kafkaread.ConfigError(resp)
 }

@@ -50,19 +50,5 @@ func (l Loggers) Level(ctx context.Context, broker int32) (string, error) {
 
 // SetLevel lasts until the broker restarts.
 func (l Loggers) SetLevel(ctx context.Context, broker int32, level string) error {
-	config := kmsg.NewIncrementalAlterConfigsRequestResourceConfig()
-	config.Name, config.Op, config.Value = RequestLogger, kmsg.IncrementalAlterConfigOpSet, &level
-	resource := kmsg.NewIncrementalAlterConfigsRequestResource()
-	resource.ResourceType, resource.ResourceName = kmsg.ConfigResourceTypeBrokerLogger, strconv.Itoa(int(broker))
-	resource.Configs = append(resource.Configs, config)
-	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-	req.Resources = append(req.Resources, resource)
-	resp, err := req.RequestWith(ctx, l.client)
-	if err != nil {
-		return err
-	}
-	for _, r := range resp.Resources {
-		err = errors.Join(err, kerr.ErrorForCode(r.ErrorCode))
-	}
-	return err
+	return alter(ctx, l.client, kmsg.ConfigResourceTypeBrokerLogger, strconv.Itoa(int(broker)), map[string]*string{RequestLogger: &level})
 }

@@ -42,7 +42,7 @@ var table = []Change{{
 	When: "`load`, `hybrid`, `finalize`", Why: "A node reads its file at the start.", Undo: nothingToUndo,
 }, {
 	ID: "file-backups", Scope: Always, Name: "backups of the properties files", Actions: actions{plan.Write},
-	What: "`FILE.migrator-HASH.bak` beside each properties file",
+	What: "`FILE.migrator-HASH.bak` beside each properties file. Preflight and each stop also create and remove two temporary files there.",
 	When: "Before each write", Why: "A revert works without the data directory.", Undo: "Delete them when you [decommission ZooKeeper](../decommission.md#remove-leftover-secrets).",
 }, {
 	ID: "lock", Scope: Always, Name: "a lock in ZooKeeper",
@@ -157,7 +157,8 @@ var table = []Change{{
 }, {
 	ID: "request-logger", Scope: OnRequest, Temporary: true, Name: "the level of the brokers' request logger", Actions: actions{plan.LogOldRequests, plan.RestoreLogLevels},
 	What: "The level of `kafka.request.logger` on the brokers",
-	When: "Before the upgrade to 4.x", Why: "It shows the clients that 4.x would reject.", Undo: "The same plan, also if it is abandoned.",
+	When: "Before the upgrade to 4.x", Why: "It shows the clients that 4.x would reject.",
+	Undo: "The same plan, also if it is abandoned. It is also restored after 16 MiB of output, and when the service stops.",
 }, {
 	ID: "zookeeper", Scope: OnRequest, Documented: true, Name: "the ZooKeeper servers", Actions: actions{plan.StopZooKeeper},
 	What: "The ZooKeeper servers are stopped.",

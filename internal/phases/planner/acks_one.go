@@ -1,11 +1,13 @@
 package planner
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/restartorder"
@@ -21,9 +23,10 @@ func (b *Builder) describeAcksOne(s *plan.Step) {
 	}
 	writes, sampled := snap.Writes.Get()
 	why := b.whyUnprotected(*s, writes.LimitRefused)
-	if s.LimitsConnections = why == ""; s.LimitsConnections {
+	if s.LimitsConnections = why == ""; s.LimitsConnections && !b.controllersRebalance() {
 		return
 	}
+	why = cmp.Or(why, "the controllers lack "+configgen.SuspendedRebalancing+", and move leaders without disconnecting them")
 	topics := b.topicsWithAcksOne()
 	// A refused limit must not block a stop when such a producer starts later.
 	s.RisksAcksOne = !sampled || len(topics) > 0 || writes.LimitRefused != ""
@@ -40,7 +43,7 @@ func (b *Builder) describeAcksOne(s *plan.Step) {
 	if delay := restartorder.StopDelay(*s, snap); delay > 0 {
 		loss = "up to " + humanize.Span(delay)
 	}
-	warn(s, "At the stop of a ZooKeeper-mode broker, producers with acks=1 lose %s of their records, because %s. %s", loss, why, affected)
+	warn(s, "When a leader moves to a KRaft-mode broker, producers with acks=1 lose %s of their records, because %s. %s", loss, why, affected)
 }
 
 func (b *Builder) whyUnprotected(s plan.Step, refusal string) string {
@@ -53,6 +56,14 @@ func (b *Builder) whyUnprotected(s plan.Step, refusal string) string {
 		return fmt.Sprintf("the controller rejects the connection limit that disconnects them first (%s)", refusal)
 	}
 	return ""
+}
+
+// controllersRebalance is true for controllers that migrator has not provisioned with the procedure tuned.
+func (b *Builder) controllersRebalance() bool {
+	return slices.ContainsFunc(b.In.Migration.Inventory().Controllers, func(n cluster.Node) bool {
+		file, _ := b.In.Snapshot.Files[n.ID].Get()
+		return file.Exists && configgen.Rebalances(file.Content) && configgen.RebalanceInterval(file.Content, nil) == 0
+	})
 }
 
 func (b *Builder) topicsWithAcksOne() (topics []string) {

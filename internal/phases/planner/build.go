@@ -35,8 +35,6 @@ type Inputs struct {
 	Took         map[plan.StepKind][]float64 // seconds, measured in this migration
 	Nodes        record.Nodes                // as the journal has them
 	Memo         *Memo                       // of earlier plans of this migration
-
-	asInRelease12 bool // see BuildScheduled
 }
 
 // Built is a plan with the file contents its hashes stand for. Contents may
@@ -44,7 +42,6 @@ type Inputs struct {
 type Built struct {
 	Plan     plan.Plan
 	Contents map[string][]byte // by SHA-256
-	Revision int               // of its files, unless that is the present one
 }
 
 // Build makes a plan of the cluster. The error says what is missing or refused;

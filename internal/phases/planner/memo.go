@@ -50,7 +50,6 @@ type rendering struct {
 	adopted     bool   // configgen.Settings.Adopted
 	previous    string // configgen.Settings.Previous
 	tuning      configgen.Tuning
-	release12   bool // configgen.Settings.AsInRelease12
 }
 
 type rendered struct {

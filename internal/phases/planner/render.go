@@ -68,9 +68,6 @@ func (b *Builder) RenderWith(n config.Node, mode cluster.Mode, before string, cu
 	settings := shared.settings
 	settings.Dynamic, settings.Previous, settings.Adopted = dynamic, b.previous, key.adopted
 	settings.InUse, settings.Tuning = key.back, key.tuning
-	if b.In.asInRelease12 {
-		key.release12, settings = true, settings.AsInRelease12()
-	}
 	return b.In.Memo.render(key, n, current, settings)
 }
 

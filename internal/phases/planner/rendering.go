@@ -1,45 +1,18 @@
 package planner
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"migrator/internal/config"
 	"migrator/internal/configgen"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/record"
 )
 
 // revision counts the changes to what migrator writes into properties files. Raise it with each
 // such change, so that approved plans continue with their approved files.
 const revision = 3
-
-// revisionOf12 is the revision of release 1.2.0.
-const revisionOf12 = 2
-
-// BuildScheduled is Build, but keeps the controllers' files of an approval that release 1.2.0 has
-// scheduled. Such an approval stores only its digest.
-func BuildScheduled(in Inputs, scheduled *record.Schedule) (Built, error) {
-	built, err := Build(in)
-	if scheduled == nil || in.Plan.Name != string(cluster.Initial) || built.Plan.Digest == scheduled.Digest {
-		return built, err
-	}
-	in.asInRelease12 = true
-	if earlier, _ := Build(in); earlier.Plan.Digest == scheduled.Digest { // a failed build has no digest
-		earlier.Revision = revisionOf12
-		return earlier, nil
-	}
-	return built, err
-}
-
-// Rendering is what the plan's approval records.
-func (b Built) Rendering(m config.Migration) record.Rendering {
-	r := RenderingOf(m)
-	r.Revision = cmp.Or(b.Revision, r.Revision)
-	return r
-}
 
 // RenderingOf is recorded with an approval. It leaves out the values of secrets. The text that it
 // hashes is a stored format: append a new input only if it is set.

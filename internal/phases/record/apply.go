@@ -80,6 +80,7 @@ func (s *State) apply(e Event) error {
 	case KindRepair:
 		return with(e.Body.Repair, func(r Repair) error {
 			s.Allowed = append(s.Allowed, strings.Fields(r.Allowed)...)
+			s.TokensNotified = max(s.TokensNotified, r.TokensFrom-1)
 			if r.LimitRemoved != nil {
 				s.limitRemoved(*r.LimitRemoved, e.Time)
 			}
@@ -200,7 +201,7 @@ func (s *State) newAttempt() {
 	s.Attempt++
 	s.Soak, s.Drills, s.Accepted, s.Finished, s.Adopt, s.Reached = nil, nil, nil, false, false, ""
 	s.Turns, s.Agreed, s.Onward, s.VoidedRevert, s.Allowed = nil, nil, false, "", nil
-	s.Completed, s.Canary = map[string]Completed{}, map[string]Canary{}
+	s.Completed, s.Canary, s.TokensNotified = map[string]Completed{}, map[string]Canary{}, 0
 	for _, id := range s.LostNodes() {
 		s.Nodes.update(id, (*Node).disown) // it comes back with the file that a person gives it
 	}

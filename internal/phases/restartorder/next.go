@@ -44,6 +44,9 @@ func NextStep(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead 
 	if i := slices.IndexFunc(left, func(st *plan.Step) bool { return s.Run.Restored != nil && st.ID == s.Run.Restored.Step }); i >= 0 {
 		return Upcoming{Step: left[i], Before: GatesBefore(s, *left[i])} // no other node is changed until this one succeeds
 	}
+	if early := registeredTooEarly(s, left, snap); early != nil {
+		return Upcoming{Step: early, Before: GatesBefore(s, *early)}
+	}
 	holder, why := RoleHolder(left[0].Rule, snap, inv)
 	if why != "" && len(left) > 1 {
 		return Upcoming{Why: why}

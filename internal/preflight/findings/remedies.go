@@ -84,7 +84,7 @@ func remedies(migration string) map[string]string {
 		"MIG262": "Save the output of kafka-acls.sh --list, and add the intended ACLs with kafka-acls.sh. " + firstACLDenies + "Remove the znode only if preflight still reports it afterward.",
 		"MIG263": unusedACLs,
 		"MIG264": "Find the ACLs, which may be under another chroot. Only ACLs under this chroot are migrated.",
-		"MIG265": "No action is needed. The tokens are migrated, and the controllers get the brokers' key.",
+		"MIG265": keepTokensCurrent,
 		"MIG266": "Set the key that the tokens were created with on every broker. If no broker has a key, you can delete the tokens with zookeeper-shell.sh instead.",
 		"MIG271": raiseProtocol,
 		"MIG272": "Raise it to the installed Kafka version with a rolling restart, run the cluster for a few days, and then migrate.",

@@ -148,17 +148,6 @@ func (a admin) LogEnds(ctx context.Context, _ string, _ []*facts.Partition) (map
 	return nil, a.l.send(ctx, request{name: "list-offsets"}, func() error { return nil })
 }
 
-func (r znodeReader) Config(ctx context.Context, _, name string) (map[string]string, bool, error) {
-	configs, err := readZnodes(ctx, r, "config", func(*zookeeper) map[string]string {
-		values := map[string]string{}
-		for key, value := range r.l.c.dynamic[name] {
-			values[key] = *value
-		}
-		return values
-	})
-	return configs, len(configs) > 0, err
-}
-
 // RemoveLimit restores a broker's dynamic configs.
 func (l *Life) RemoveLimit(ctx context.Context, broker int32, previous map[string]string) error {
 	return l.executor().RemoveLimit(ctx, broker, previous)

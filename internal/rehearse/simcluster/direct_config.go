@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/kafka/kafkaadmin"
 	"migrator/internal/phases/gates"
+	"migrator/internal/zkread"
 )
 
 // directConfig is a topic config that only ZooKeeper has, until Kafka rewrites the znode.
@@ -53,9 +54,18 @@ func (c *Cluster) auditFailover(n *node, what string) {
 	}
 }
 
-// Config reads only the configs of topics.
-func (r znodeReader) Config(ctx context.Context, _, name string) (map[string]string, bool, error) {
-	config, err := readZnodes(ctx, r, "config", func(z *zookeeper) map[string]string { return z.topicConfig(name) })
+// Config reads the configs of a topic or a broker.
+func (r znodeReader) Config(ctx context.Context, kind, name string) (map[string]string, bool, error) {
+	config, err := readZnodes(ctx, r, "config", func(z *zookeeper) map[string]string {
+		if kind == zkread.TopicConfigs {
+			return z.topicConfig(name)
+		}
+		values := map[string]string{}
+		for key, value := range r.l.c.dynamic[name] {
+			values[key] = *value
+		}
+		return values
+	})
 	return config, true, err
 }
 

@@ -126,7 +126,7 @@ func (c *Cluster) image() kraftlog.Image {
 	}
 	told := c.describe()
 	out.Topics, out.TopicConfigs, out.BrokerConfigs = told.topics, told.configs, c.configs.byID
-	out.Topics, out.TopicConfigs, out.TokenChanges = told.topics, told.configs, c.zk.tokens.inLog
+	out.TokenChanges = c.zk.tokens.inLog
 	return out
 }
 

@@ -161,7 +161,7 @@ func (h host) WriteFile(ctx context.Context, name string, data []byte, o remote.
 			if t.Step.Kind == plan.FlagBack {
 				c.noteEffect(t, nil)
 			}
-			if t.Action.Kind == plan.Write && found != t.Action.Before {
+			if t.Action.Kind == plan.Write && found != t.Nodes[n.ID].Replaces(t.Action) {
 				c.rules.disaster(t.Action.ID + " overwrites an edit that its plan does not include")
 			}
 			n.keepCopy()

@@ -14,10 +14,9 @@ import (
 	"migrator/internal/base/sanitize"
 )
 
-// BrokerConfigRequest changes the dynamic configs of one broker. A nil value deletes its key.
-func BrokerConfigRequest(broker int32, change map[string]*string) *kmsg.IncrementalAlterConfigsRequest {
-	resource := kmsg.NewIncrementalAlterConfigsRequestResource()
-	resource.ResourceType, resource.ResourceName = kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(broker))
+// ConfigRequest changes the dynamic configs of one resource. A nil value deletes its key.
+func ConfigRequest(kind kmsg.ConfigResourceType, name string, change map[string]*string) *kmsg.IncrementalAlterConfigsRequest {
+	resource := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kind, ResourceName: name}
 	for _, key := range slices.Sorted(maps.Keys(change)) {
 		config := kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: key, Op: kmsg.IncrementalAlterConfigOpSet, Value: change[key]}
 		if config.Value == nil {
@@ -28,10 +27,10 @@ func BrokerConfigRequest(broker int32, change map[string]*string) *kmsg.Incremen
 	return &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{resource}}
 }
 
-// BrokerConfigError returns the result of a BrokerConfigRequest.
-func BrokerConfigError(resp *kmsg.IncrementalAlterConfigsResponse) error {
+// ConfigError returns the result of a ConfigRequest. Only a policy's message is kept: Kafka's own may quote other configs.
+func ConfigError(resp *kmsg.IncrementalAlterConfigsResponse) error {
 	if len(resp.Resources) != 1 {
-		return fmt.Errorf("the controller answered for %d brokers instead of one", len(resp.Resources))
+		return fmt.Errorf("the response has %d results instead of one", len(resp.Resources))
 	}
 	result := resp.Resources[0]
 	err := kerr.ErrorForCode(result.ErrorCode)
@@ -47,13 +46,13 @@ func (c *Controllers) ConfigRefusal(ctx context.Context, leader, broker int32, c
 	if err != nil {
 		return "", err
 	}
-	req := BrokerConfigRequest(broker, change)
+	req := ConfigRequest(kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(broker)), change)
 	req.ValidateOnly = true
 	resp, err := ask[*kmsg.IncrementalAlterConfigsResponse](ctx, n, req)
 	if err != nil {
 		return "", err
 	}
-	err = BrokerConfigError(resp)
+	err = ConfigError(resp)
 	if errors.Is(err, kerr.PolicyViolation) || errors.Is(err, kerr.ClusterAuthorizationFailed) {
 		return err.Error(), nil
 	}
