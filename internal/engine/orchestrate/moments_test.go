@@ -29,7 +29,10 @@ func stages() []stage {
 	}
 	running := func(name string, kind plan.StepKind) stage {
 		return stage{name + " " + string(kind), func(s status.Status) bool {
-			return s.Step != nil && s.Step.Kind == kind && (s.Plan.Name == name || name == "revert" && s.Plan.Revert)
+			if s.Step == nil || strings.Contains(s.Detail, gates.FailoverSafe) { // the stop of a controller first waits for a scan
+				return false
+			}
+			return s.Step.Kind == kind && (s.Plan.Name == name || name == "revert" && s.Plan.Revert)
 		}}
 	}
 	return []stage{offered("initial"), running("initial", plan.Provision), offered("load"), running("load", plan.Roll), offered("hybrid"), running("hybrid", plan.Roll),
