@@ -24,7 +24,7 @@ func TestLoad_RestartsARestoredControllerFirst(t *testing.T) {
 	originals := op.files(c.BrokerIDs())
 	started := op.drive(4*time.Minute, func(s status.Status) bool { return len(s.BrokersIn(cluster.ZKMigrating)) == 1 })
 	restored := started.BrokersIn(cluster.ZKMigrating)[0]
-	if _, err := c.WaitLog(t.Context(), restored, "server.log", regexp.MustCompile("Successfully registered broker")); err != nil {
+	if _, err := c.WaitLog(t.Context(), restored, "server.log", regexp.MustCompile(`registered broker \d+ with broker epoch`)); err != nil {
 		t.Fatal(err)
 	}
 	op.killNode(fmt.Sprint(restored))
@@ -69,16 +69,15 @@ func TestLoad_RestartsARestoredControllerFirst(t *testing.T) {
 	op.drive(4*time.Minute, complete(cluster.Load))
 }
 
-func (op *operator) awaitRestoration(id int32) (s status.Status) {
+func (op *operator) awaitRestoration(id int32) {
 	op.t.Helper()
 	op.until("the restoration", 3*time.Minute, func() bool {
-		s = op.status()
+		s := op.status()
 		return s.Blocked != nil && strings.Contains(s.Blocked.What, "was restored")
 	})
 	if op.t.Log(op.run("status", op.name)); !op.brokerRuns(id) {
 		op.t.Fatalf("broker %d is down", id)
 	}
-	return s
 }
 
 func (op *operator) restartWithFile(id int32, file string) {

@@ -110,7 +110,8 @@ func (e *Executor) requirePlannedFile(ctx context.Context, t Task, n config.Node
 	err := nodectl.Persist(ctx, func() (err error) { current, err = node.ReadFile(ctx, n.Properties); return err })
 	sum := remote.Sum(current)
 	if err != nil || !slices.ContainsFunc(t.Step.Actions, func(a plan.Action) bool {
-		return a.Kind == plan.Write && *a.Node == n.ID && (t.Nodes[n.ID].Replaces(a) == sum || a.After == sum)
+		planned := t.Nodes[n.ID].Replaces(a) == sum || a.After == sum
+		return a.Kind == plan.Write && *a.Node == n.ID && planned
 	}) {
 		return errors.Join(fmt.Errorf("%s was not started, because %s no longer has the planned content", nodectl.Label(n), n.Properties), err)
 	}

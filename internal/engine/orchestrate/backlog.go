@@ -13,9 +13,11 @@ import (
 // backlog has the entries that brought nodes back while the journal could not be written.
 type backlog struct {
 	// open is true while an entry may take effect without being durable.
-	open    bool
-	saved   record.State // before the first of the events
-	unsaved []record.Event
+	open bool
+	// rejected is true once an entry did not fit the state. Its action would be repeated without end.
+	rejected bool
+	saved    record.State // before the first of the events
+	unsaved  []record.Event
 }
 
 // keep applies an entry in memory only, if the backlog is open.
@@ -26,6 +28,7 @@ func (j *recorder) keep(kind record.Kind, actor string, body record.Body) bool {
 	e := record.Event{Seq: j.state.Seq + 1, Time: j.deps.Now(), Attempt: j.state.Attempt, Actor: actor, Kind: kind, Body: body}
 	next, err := record.Apply(j.state, e)
 	if err != nil {
+		j.backlog.rejected = true
 		return false
 	}
 	if len(j.backlog.unsaved) == 0 {

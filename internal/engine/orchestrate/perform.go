@@ -17,7 +17,7 @@ import (
 // there may be more to decide at once.
 func (x *runner) perform(ctx context.Context, d phases.Decision) bool {
 	x.rec.flush()
-	x.rec.backlog.open = x.bringsBack(d)
+	x.rec.backlog.open = !x.rec.backlog.rejected && x.bringsBack(d)
 	defer func() { x.rec.backlog.open = false }()
 	if x.rec.broken != nil && !x.rec.backlog.open {
 		return false

@@ -110,7 +110,7 @@ func (x *runner) safe() bool {
 	unfinished := len(x.rec.toBringBack()) > 0 || s.Drilling() || x.finishesSection()
 	lacksLock := x.eval.seen && !x.eval.lock.Owned(s, x.eval.Judgement)
 	idle := s.Blocked != nil || !unfinished || lacksLock
-	stalled := !continues && len(x.rec.toBringBack()) == 0
+	stalled := x.rec.backlog.rejected || !continues && len(x.rec.toBringBack()) == 0
 	noActionFollows := stalled || idle && x.decision.Verb != phases.Act
 	return len(x.busy) == 0 && noActionFollows
 }

@@ -23,7 +23,8 @@ func (s *Snapshot) AwaitsRegistration(stopping []int32) bool {
 	live, _ := s.Registered.Get()
 	assigned := slices.ContainsFunc(partitions, func(p Partition) bool { return slices.ContainsFunc(p.Replicas, missing) })
 	running := slices.ContainsFunc(live, func(r Registration) bool { return missing(r.ID) && !slices.Contains(stopping, r.ID) })
-	return known && (len(log.Image.Brokers) == 0 || assigned || running)
+	waits := len(log.Image.Brokers) == 0 || assigned || running
+	return known && waits
 }
 
 // MissedTakeover reports a broker that serves in plain ZooKeeper mode under a KRaft controller. It

@@ -159,7 +159,8 @@ func (c *Cluster) needsNoIntent(t execute.Task, a told) bool {
 		return false
 	}
 	restores := strings.HasPrefix(t.Step.ID, "restore-") && t.Action.Node != nil && !c.nodes[*t.Action.Node].serves()
-	completes := a.open || t.Action.Kind == plan.Stop && (t.Permit == nil || t.Restore)
+	ungated := t.Permit == nil || t.Restore
+	completes := a.open || t.Action.Kind == plan.Stop && ungated
 	return restores || completes || slices.Contains([]plan.ActionKind{plan.Start, plan.Install}, t.Action.Kind)
 }
 
