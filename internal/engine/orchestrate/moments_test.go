@@ -32,7 +32,8 @@ func stages() []stage {
 			if s.Step == nil || strings.Contains(s.Detail, gates.FailoverSafe) { // the stop of a controller first waits for a scan
 				return false
 			}
-			return s.Step.Kind == kind && (s.Plan.Name == name || name == "revert" && s.Plan.Revert)
+			inPlan := s.Plan.Name == name || name == "revert" && s.Plan.Revert
+			return s.Step.Kind == kind && inPlan
 		}}
 	}
 	return []stage{offered("initial"), running("initial", plan.Provision), offered("load"), running("load", plan.Roll), offered("hybrid"), running("hybrid", plan.Roll),
