@@ -248,6 +248,7 @@ func situations() map[string]situation {
 			w.slowStops()
 			w.approveUntil(isRolling)
 			w.sim.SwitchOn(4)
+			w.await(isBlocked) // the running restart ends first
 			w.await(advises("--to load"))
 		}),
 		"missing binaries": before("initial", upgrade, func(w *workplace) {

@@ -176,10 +176,11 @@ func TestProtectedStop_ServiceIsKilledAtEachStep(t *testing.T) {
 	started := op.starts(c.BrokerIDs())
 
 	broker := killWhileLimited()
-	if exit, _, errs := op.run("plan", op.name, "--config", op.config); !strings.Contains(errs, "migrator node remove-limit "+op.name) {
+	exit, _, errs := runMigrator(t.Context(), t, "plan", op.name, "--config", op.config)
+	if !strings.Contains(errs, "migrator node remove-limit "+op.name) {
 		t.Errorf("plan exits with %d, and does not name the undo: %s", exit, errs)
 	}
-	t.Log(op.must("node", "remove-limit", op.name, "--config", op.config))
+	t.Log(runMigrator(t.Context(), t, "node", "remove-limit", op.name, "--config", op.config))
 	op.until("the command has ended the limit", time.Minute, func() bool { return acceptsClients(t, c, broker) })
 	op.start()
 	broker = killWhileLimited()

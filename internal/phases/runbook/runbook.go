@@ -157,8 +157,10 @@ func (w *writer) howTo() {
 
 // mayHaveLimit reports that the service may have set a connection limit by the time the runbook is used.
 func (w *writer) mayHaveLimit() bool {
-	log, _ := w.in.Snapshot.Log.Get()
-	inMigrationMode := func(n cluster.Node) bool { return log.Image.Brokers[n.ID].MigratingZK }
+	inMigrationMode := func(n cluster.Node) bool {
+		file, _ := w.in.Snapshot.Files[n.ID].Get()
+		return file.Mode == cluster.ZKMigrating
+	}
 	m := w.in.Migration
 	return !m.FollowsGuide() && w.in.Snapshot.Migrated() && slices.ContainsFunc(m.Inventory().Brokers, inMigrationMode)
 }
