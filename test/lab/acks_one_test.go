@@ -184,10 +184,11 @@ func TestProtectedStop_ServiceIsKilledAtEachStep(t *testing.T) {
 	op.until("the command has ended the limit", time.Minute, func() bool { return acceptsClients(t, c, broker) })
 	op.start()
 	broker = killWhileLimited()
-	op.deaths = []death{{orchestrate.BeforeIntent, plan.Stop}, {orchestrate.AfterIntent, plan.Stop}, {orchestrate.AfterEffect, plan.Stop},
-		{orchestrate.AfterOutcome, plan.Stop}}
+	op.deaths = []death{{orchestrate.BeforeIntent, plan.Stop}, {orchestrate.AfterIntent, plan.Stop}}
 	op.start()
 	op.until("the resumed service has ended the limit", time.Minute, func() bool { return acceptsClients(t, c, broker) })
+	op.drive(5*time.Minute, inKRaft(2))
+	op.dies(death{orchestrate.AfterEffect, plan.Stop}, death{orchestrate.AfterOutcome, plan.Stop}) // the last broker is down, and has the limit
 	op.drive(10*time.Minute, offers("dual-write"))
 	op.dies()
 
