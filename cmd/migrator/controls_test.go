@@ -76,6 +76,7 @@ func TestControls_EveryFormAndOfferedCommandWorks(t *testing.T) {
 // notRun are the commands that a simulated cluster cannot run, with the reason.
 var notRun = map[string]string{
 	"preflight --config":        "reads the real cluster in that file",
+	"node remove-limit":         "changes the real cluster in migrations.yaml",
 	"migration export --format": "is offered only for pods",
 	"verb prepare":              "is offered only for pods",
 	"external e.Argv":           "is the operator's own command for a manual node",
@@ -250,6 +251,10 @@ func situations() map[string]situation {
 			w.sim.SwitchOn(4)
 			w.await(isBlocked) // the running restart ends first
 			w.await(advises("--to load"))
+		}),
+		"locked-out broker": before("hybrid", four, func(w *workplace) {
+			w.sim.LockOut(2)
+			w.await(advises("node logs"))
 		}),
 		"missing binaries": before("initial", upgrade, func(w *workplace) {
 			w.sim.BreakInstall(3, simcluster.NotThere)

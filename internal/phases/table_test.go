@@ -106,6 +106,8 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 	}
 	users := facts.Log{Image: kraftlog.Image{Scram: kraftlog.ScramHistory{Last: map[kraftlog.UserCredential]kraftlog.ScramWrite{{User: "app"}: {}}}}}
 	use("after a roll", doneOf(record.State{}, plan.Step{Kind: plan.Roll, Mode: cluster.KRaft, Done: []string{gates.SettingsInForce}}, facts.Snapshot{Log: facts.Known(users, "log", time.Now())}, cluster.Inventory{}))
+	tiered := facts.Snapshot{Files: map[int32]facts.Fact[facts.File]{1: known(facts.File{Tiered: true})}}
+	use("with tiered storage", doneOf(record.State{}, plan.Step{Kind: plan.Roll, Batch: []int32{1}}, tiered, cluster.Inventory{}))
 	use("the handover", restartorder.GatesBefore(record.State{}, plan.Step{Kind: plan.Znodes}))
 	use("the stop of the controllers", restartorder.GatesBefore(record.State{}, plan.Step{Kind: plan.StopControllers}))
 	use("a drill", restartorder.GatesBefore(record.State{}, plan.Step{Kind: plan.DrillStep}))

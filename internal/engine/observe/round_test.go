@@ -40,7 +40,7 @@ func TestAHealthyClusterIsKnownInOneRound(t *testing.T) {
 			t.Errorf("two rounds took %s although nobody was slow", d)
 		}
 		for name, cause := range unknowns(snapshot) {
-			if !slices.Contains([]string{"CanaryStats", "Own", "Driver", "Writable", "DeletingSince", "CatchUp", "OldClients"}, name) {
+			if !slices.Contains(strings.Fields("CanaryStats Own Driver Writable DeletingSince CatchUp OldClients Writes RemoteLogs"), name) {
 				t.Errorf("%s is unknown: %s", name, cause)
 			}
 		}

@@ -9,7 +9,7 @@ import (
 // immutable are the parts of a state that Apply replaces and never modifies in place.
 var immutable = []string{"State.Blocked", "State.Agreed", "State.Scheduled", "State.Canceled", "State.Cleanup", "State.Watched", "State.Soak", "State.Window", "State.Turns", "State.Took[]",
 	"State.Accepted[]", "State.Rehearsals[]", "State.Drills[]", "State.Run.Plan", "State.Run.NotPreferred", "State.Run.Baseline", "State.Run.Compared",
-	"State.Nodes[].Archives", "State.Nodes[].Edited", "State.Nodes[].Unedited",
+	"State.Nodes[].Archives", "State.Nodes[].Edited", "State.Nodes[].Limit", "State.Nodes[].Unedited",
 	"State.Run.Restored", "State.Run.Approvers", "State.Run.Cursors", "State.Raised", "State.Cleared", "State.Nodes[].Unverified", "State.Nodes[].Reverted", "State.Suspended", "State.Traffic"}
 
 // Readers build the status from a published state on their own goroutines. That is safe
