@@ -188,7 +188,8 @@ func TestProtectedStop_ServiceIsKilledAtEachStep(t *testing.T) {
 	op.start()
 	op.until("the resumed service has ended the limit", time.Minute, func() bool { return acceptsClients(t, c, broker) })
 	op.drive(5*time.Minute, inKRaft(2))
-	op.dies(death{orchestrate.AfterEffect, plan.Stop}, death{orchestrate.AfterOutcome, plan.Stop}) // the last broker is down, and has the limit
+	// At these points, the last broker is down and has the limit.
+	op.dies(death{orchestrate.AfterEffect, plan.Stop}, death{orchestrate.AfterOutcome, plan.Stop})
 	op.drive(10*time.Minute, offers("dual-write"))
 	op.dies()
 
