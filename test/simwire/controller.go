@@ -1,6 +1,7 @@
 package simwire
 
 import (
+	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -28,8 +29,28 @@ func (k *controllers) handle(id int32, req kmsg.Request) body {
 		return k.brokers.describeConfigs(req)
 	case *kmsg.FetchRequest:
 		return k.fetch(id, req)
+	case *kmsg.IncrementalAlterConfigsRequest:
+		return k.alterBrokers(req)
 	}
 	return nil
+}
+
+func (k *controllers) alterBrokers(req *kmsg.IncrementalAlterConfigsRequest) body {
+	resp := req.ResponseKind().(*kmsg.IncrementalAlterConfigsResponse)
+	for _, wanted := range req.Resources {
+		r := kmsg.IncrementalAlterConfigsResponseResource{ResourceType: wanted.ResourceType, ResourceName: wanted.ResourceName}
+		change := map[string]*string{}
+		for _, c := range wanted.Configs {
+			change[c.Name] = c.Value
+		}
+		if id, err := strconv.ParseInt(wanted.ResourceName, 10, 32); err == nil && wanted.ResourceType == kmsg.ConfigResourceTypeBroker {
+			k.c.AlterBroker(int32(id), change)
+		} else {
+			r.ErrorCode = kerr.InvalidRequest.Code
+		}
+		resp.Resources = append(resp.Resources, r)
+	}
+	return encodeResponse(resp)
 }
 
 func (k *controllers) describeQuorum(id int32, req *kmsg.DescribeQuorumRequest) body {

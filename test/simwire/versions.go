@@ -58,5 +58,5 @@ func brokerAPIs(kraft bool) map[int16]int16 {
 
 // controllerAPIs returns the controller APIs that migrator uses.
 func controllerAPIs() map[int16]int16 {
-	return map[int16]int16{1: 17, apiVersions: newestApiVersions, 32: 4, 55: 2, 59: 1, 60: 1}
+	return map[int16]int16{1: 17, apiVersions: newestApiVersions, 32: 4, 44: 1, 55: 2, 59: 1, 60: 1}
 }

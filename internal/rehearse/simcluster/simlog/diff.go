@@ -3,6 +3,9 @@ package simlog
 import (
 	"maps"
 	"slices"
+	"strconv"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"migrator/internal/kafka/kraftlog"
 )
@@ -26,8 +29,25 @@ func DiffNodes(old, now kraftlog.Image) [][]byte {
 			out = append(out, registerBroker(b))
 		}
 	}
+	for id, configs := range now.BrokerConfigs {
+		out = append(out, diffBrokerConfigs(strconv.Itoa(int(id)), old.BrokerConfigs[id], configs)...)
+	}
 	if now.HasState && (!old.HasState || old.State != now.State) {
 		out = append(out, migrationState(now.State))
+	}
+	return out
+}
+
+func diffBrokerConfigs(broker string, old, now map[string]string) (out [][]byte) {
+	for key := range old {
+		if _, kept := now[key]; !kept {
+			out = append(out, configRecord(kmsg.ConfigResourceTypeBroker, broker, key, nil))
+		}
+	}
+	for key, value := range now {
+		if was, existed := old[key]; !existed || was != value {
+			out = append(out, configRecord(kmsg.ConfigResourceTypeBroker, broker, key, &value))
+		}
 	}
 	return out
 }
@@ -56,7 +76,7 @@ func DiffTopics(old, now kraftlog.Image) [][]byte {
 	for name, settings := range now.TopicConfigs {
 		for key, value := range settings {
 			if was, ok := old.TopicConfigs[name][key]; !ok || was != value || old.Topics[name].ID != now.Topics[name].ID {
-				out = append(out, topicConfig(name, key, value))
+				out = append(out, configRecord(kmsg.ConfigResourceTypeTopic, name, key, &value))
 			}
 		}
 	}

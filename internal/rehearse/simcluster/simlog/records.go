@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 
 	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
@@ -63,9 +64,10 @@ func partitionRecord(number int32, topic string, p kraftlog.Partition) []byte {
 	return noTags(kbin.AppendInt32(kbin.AppendInt32(kbin.AppendInt32(b, leader), p.LeaderEpoch), p.PartitionEpoch))
 }
 
-func topicConfig(topic, key, value string) []byte {
-	b := kbin.AppendCompactString(kbin.AppendCompactString(kbin.AppendInt8(frame(4, 0), 2), topic), key)
-	return noTags(kbin.AppendCompactNullableString(b, &value))
+// configRecord deletes the key if value is nil.
+func configRecord(kind kmsg.ConfigResourceType, name, key string, value *string) []byte {
+	b := kbin.AppendCompactString(kbin.AppendCompactString(kbin.AppendInt8(frame(4, 0), int8(kind)), name), key)
+	return noTags(kbin.AppendCompactNullableString(b, value))
 }
 
 func featureLevel(name string, level int16) []byte {
