@@ -123,7 +123,7 @@ func startConnect(op *operator) connectChain {
 		t.Fatal(err)
 	}
 	go func() {
-		defer input.Close()
+		defer func() { _ = input.Close() }()
 		sent := 0
 		for ; sleep.For(ctx, 100*time.Millisecond) == nil; sent++ {
 			_, _ = fmt.Fprintln(input, sent) // a failed write shows as a lost line
