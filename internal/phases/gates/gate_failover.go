@@ -15,7 +15,7 @@ import (
 const FailoverSafe = "failover-safe"
 
 var failoverSafeGate = availability(FailoverSafe, "MIG510", "A controller failover discards no change that only ZooKeeper has.",
-	"A controller failover would discard changes that only ZooKeeper has.", judgeFailoverSafe, QuorumFormed).
+	"A controller failover would discard changes that only ZooKeeper has.", judgeFailoverSafe).
 	with(Profile{Traits: SlowToRead | ReadOnDemand, Remedy: ReconcileStores,
 		ManualCheck: "during dual write, every change that a tool has made with --zookeeper was repeated with --bootstrap-server"})
 
