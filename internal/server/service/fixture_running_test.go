@@ -97,3 +97,33 @@ func TestDataDirectoryOf9467a68b_ContinuesWithoutANewApproval(t *testing.T) {
 		})
 	}
 }
+
+// stopAfterProtectedStop wrote the fixture of 03f81d5c. The second stop of hybrid has a connection limit.
+func stopAfterProtectedStop(t *testing.T, dir string) *simcluster.Cluster {
+	t.Helper()
+	topics := []simcluster.Topic{{Name: "clicks", Partitions: 6, Replicas: 3, MinISR: 2}}
+	sim := simcluster.New(simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second, Topics: topics, AcksOne: "clicks"})
+	serveUntil(t, sim, dir, func(_ *orchestrate.Machine, st status.Status) bool {
+		inHybrid := st.Step != nil && st.Plan.Name == "hybrid"
+		return inHybrid && st.Step.StoppedNode() && st.Step.Batch[0] == 2
+	})
+	return sim
+}
+
+func TestDataDirectoryOfFormat3_ContinuesAfterAProtectedStop(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		sim := stopAfterProtectedStop(t, t.TempDir())
+		sim.ForgetJournal()
+		time.Sleep(time.Hour) // virtual: past the fixture's last entry
+
+		dir := unpackFixture(t, "03f81d5c", "hybrid")
+		if ran, offered := runUntilOffer(t, sim, dir); !slices.Equal(ran, []string{"hybrid"}) || offered != "dual-write" {
+			t.Fatalf("the plans %q ran before the offer of %s", ran, offered)
+		}
+		serveUntil(t, sim, dir, func(_ *orchestrate.Machine, st status.Status) bool { return st.RunStatus == status.Finished })
+		if broken := sim.Violations(); len(broken) > 0 {
+			t.Errorf("the simulator's rules were broken: %v", broken)
+		}
+	})
+}
