@@ -254,6 +254,10 @@ func (r *repair) plan() (recovery.Plan, error) {
 	if err != nil || len(p.Steps) == 0 {
 		return p, err
 	}
+	if p.MayDiscardDirectChanges(s.Observation) {
+		changes, unknown := readDirectChanges(r.cmd.Context(), r.target.cluster)
+		p = recovery.WithDirectChanges(p, changes, unknown)
+	}
 	if evidence := r.service.Detect(r.cmd.Context()); evidence != "" {
 		p.Found = append(p.Found, "`migrator serve` is running: "+evidence+". Stop it before you approve this plan.")
 	}

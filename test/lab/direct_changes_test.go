@@ -26,8 +26,8 @@ func TestAdopt_KeepsConfigsThatOnlyZooKeeperHas(t *testing.T) {
 	op := h.serve()
 	op.until("adopt is offered", 2*time.Minute, func() bool { return op.status().RunStatus == status.NeedsApproval })
 	conn := connectZooKeeper(t, h.c)
-	h.setInZooKeeper(conn, "topics/ledger", `"retention.ms":"604800000"`)
-	h.setInZooKeeper(conn, "brokers/<default>", `"log.retention.ms":"999000000"`)
+	setInZooKeeper(t, conn, "topics/ledger", `"retention.ms":"604800000"`)
+	setInZooKeeper(t, conn, "brokers/<default>", `"log.retention.ms":"999000000"`)
 
 	starts := op.starts(h.c.ControllerIDs())
 	op.advance(op.status())
@@ -60,13 +60,16 @@ func TestAdopt_KeepsConfigsThatOnlyZooKeeperHas(t *testing.T) {
 }
 
 // setInZooKeeper replaces an entity's configs, and notifies the brokers.
-func (h *manualMigration) setInZooKeeper(conn *zk.Conn, entity, configs string) {
+func setInZooKeeper(t *testing.T, conn *zk.Conn, entity, configs string) {
+	t.Helper()
 	data, acl := fmt.Appendf(nil, `{"version":1,"config":{%s}}`, configs), zk.WorldACL(zk.PermAll)
 	_, err := conn.Set("/config/"+entity, data, -1)
 	if errors.Is(err, zk.ErrNoNode) {
 		_, err = conn.Create("/config/"+entity, data, 0, acl)
 	}
-	h.check(err)
-	_, err = conn.Create("/config/changes/config_change_", fmt.Appendf(nil, `{"version":2,"entity_path":%q}`, entity), zk.FlagSequence, acl)
-	h.check(err)
+	notification := fmt.Appendf(nil, `{"version":2,"entity_path":%q}`, entity)
+	_, unsent := conn.Create("/config/changes/config_change_", notification, zk.FlagSequence, acl)
+	if err := errors.Join(err, unsent); err != nil {
+		t.Fatal(err)
+	}
 }

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+
 	"migrator/internal/configgen"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -89,7 +91,14 @@ func TestQuorumReplace_InAMigration(t *testing.T) {
 	k.must(os.WriteFile(k.config, []byte(text), 0o600))
 	// With another data directory and no API, only the driver lock shows the service.
 	k.expectOutput(append(k.args("replace", "--node", "3003", "--with", "3004"), "--data", t.TempDir(), "--server", "http://"+k.address(3003)), 4, "/migrator/driver")
+	setInZooKeeper(t, connectZooKeeper(t, c), "brokers/<default>", `"log.retention.ms":"999000000"`)
 	p := k.plan(k.args("replace", "--node", "3003", "--with", "3004"))
+	k.expect(slices.Contains(p.Sentences, recovery.DiscardsDirectChanges) && anyEntryHas(p.Price, "999000000"), "the change in ZooKeeper")
+	retention := []kadm.AlterConfig{{Name: "log.retention.ms", Value: new("999000000")}}
+	_, err := adminOf(t, c).AlterBrokerConfigs(t.Context(), retention)
+	k.must(err)
+	p = k.plan(k.args("replace", "--node", "3003", "--with", "3004"))
+	k.expect(!slices.Contains(p.Sentences, recovery.DiscardsDirectChanges), "no loss after the change was repeated through Kafka")
 	k.expect(slices.Contains(p.Sentences, recovery.ServiceStopped), "a confirmation about the service")
 	k.expect(p.hasStep(recovery.Thaw) && !p.LastPlan, "a thaw hook that is told of the unfinished migration")
 	k.refuses(p.approval, recovery.ServiceRunning)

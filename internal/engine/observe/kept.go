@@ -129,6 +129,15 @@ func restful(last facts.Fact[facts.ZKTopics]) time.Duration {
 	return min(max(topicsEvery, time.Duration(partitions/topicsPace)*time.Second), topicsSeldom)
 }
 
+// ScanZooKeeper waits for a new scan of the topics, configs and ACLs, which a round does not.
+func (o *Observer) ScanZooKeeper(ctx context.Context) facts.Fact[facts.ZKTopics] {
+	ctx, cancel := context.WithTimeout(ctx, scanLimit)
+	defer cancel()
+	begun := o.deps.Now()
+	scan, err := o.sources.zk.topics(ctx)
+	return Fact(scan, topicsSource, begun, err)
+}
+
 // MarkTopics makes the next round that wants topics begin a new scan at once:
 // after a write, an earlier scan says nothing.
 func (o *Observer) MarkTopics() { o.topics.forget() }

@@ -59,6 +59,11 @@ func (all streaks) possiblyDirect(log kraftlog.Image) streaks {
 	})
 }
 
+// Direct describes what a failover may discard, for a caller that has only this one comparison.
+func (c Comparison) Direct(log kraftlog.Image) []string {
+	return streaks{}.next(c, time.Time{}, nil).possiblyDirect(log).texts(func(streak) bool { return true })
+}
+
 // advice is the remedy for the confirmed differences, by the side that is right.
 func (all streaks) advice(migration string, log kraftlog.Image) advice {
 	if len(all.direct(log)) == 0 {
