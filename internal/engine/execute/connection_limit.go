@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net"
+	"slices"
 	"strconv"
 	"sync/atomic"
 	"time"
@@ -58,10 +59,11 @@ func (e *Executor) awaitQuiet(ctx context.Context, snap facts.Snapshot, leader i
 	defer cancel()
 	exposed, last := snap.LosesAtStop(leader), int64(-1)
 	md, _ := snap.Metadata.Get()
+	successors := slices.DeleteFunc(slices.Clone(md.Brokers), func(b facts.MetadataBroker) bool { return len(exposed[b.ID]) == 0 })
 	for range sleep.Poll(ctx, quietPeriod) {
 		var sum atomic.Int64
 		var reads errgroup.Group
-		for _, b := range md.Brokers {
+		for _, b := range successors {
 			reads.Go(func() error {
 				defer panics.Contain(ctx)
 				ends, err := e.kafka.LogEnds(ctx, net.JoinHostPort(b.Host, strconv.Itoa(b.Port)), exposed[b.ID])
