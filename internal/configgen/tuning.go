@@ -24,6 +24,9 @@ const (
 	SuspendedRebalancing = RebalanceIntervalKey + "=" + suspendedInterval
 )
 
+// IsTuning reports one of the temporary configs of a controller.
+func IsTuning(key string) bool { return key == InFlightKey || key == RebalanceIntervalKey }
+
 // Tuning says what a rendering does with the temporary configs of a controller.
 type Tuning int
 

@@ -12,6 +12,7 @@ import (
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
 )
@@ -93,10 +94,27 @@ func TestProtectedStop_IsUsedOnlyWhereRecordsWouldBeLost(t *testing.T) {
 	}
 }
 
-func TestProtectedStop_PlanNamesTheRebalancingOfAdoptedControllers(t *testing.T) {
+func TestAdoption_SuspendsRebalancingWhileItCanLoseRecords(t *testing.T) {
+	t.Parallel()
+	for next, restarts := range map[string]int{"hybrid": 3, "dual-write": 0} {
+		checkpointOf(t, next, withAcksOne()).fork(t, func(f *fixture) {
+			f.byHand(configgen.RebalanceIntervalKey, func() {})
+			warnings := warningsOf(f.reach(isOffered(next)))
+			if stops := f.stops(catalog.Correct); stops != restarts || strings.Contains(warnings, "acks=1") {
+				f.t.Errorf("after %d restarts, %s warns: %q", stops, next, warnings)
+			}
+			f.reach(hasRunStatus(status.Finished))
+			if file := string(f.c.FileOf(3001)); strings.Contains(file, configgen.SuspendedRebalancing) {
+				f.t.Errorf("rebalancing is still suspended after finalize:\n%s", file)
+			}
+		})
+	}
+}
+
+func TestProtectedStop_PlanNamesControllersThatStillRebalance(t *testing.T) {
 	t.Parallel()
 	checkpointOf(t, "hybrid", withAcksOne()).fork(t, func(f *fixture) {
-		f.byHand(configgen.RebalanceIntervalKey, func() {})
+		f.acceptLine(3001, configgen.RebalanceIntervalKey+"=300")
 		if warnings := warningsOf(f.reach(isOffered("hybrid"))); !strings.Contains(warnings, configgen.SuspendedRebalancing) {
 			f.t.Errorf("the plan warns: %q", warnings)
 		}

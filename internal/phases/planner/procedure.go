@@ -37,9 +37,22 @@ func (in Inputs) kafkaReturnsLeaders() bool {
 	})
 }
 
+// tuning restarts an adopted controller only while its rebalancing could lose records with acks=1.
 func (b *Builder) tuning() configgen.Tuning {
-	if b.In.Migration.FollowsGuide() {
+	documented := b.In.Migration.FollowsGuide()
+	switch {
+	case b.In.Plan.Name == plan.Adoption && (documented || !b.hasZooKeeperModeFile()):
+		return configgen.KeepTuning
+	case documented:
 		return configgen.RemoveTuning
+	default:
+		return configgen.AddTuning
 	}
-	return configgen.AddTuning
+}
+
+func (b *Builder) hasZooKeeperModeFile() bool {
+	return slices.ContainsFunc(b.In.Migration.Inventory().Brokers, func(n cluster.Node) bool {
+		file, _ := b.In.Snapshot.Files[n.ID].Get()
+		return file.Mode != cluster.KRaft
+	})
 }

@@ -59,8 +59,8 @@ func (b *Builder) RenderWith(n config.Node, mode cluster.Mode, before string, cu
 	key := rendering{node: n.ID, mode: mode, before: before, ibp: shared.settings.MetadataVersion, firstBroker: shared.firstBroker,
 		previous: string(b.previous),
 		back:     b.Back, adopted: b.In.Plan.Name == plan.Adoption, withheld: strings.Join(shared.settings.InterBroker.Withheld, " ")}
-	if !key.back && !key.adopted {
-		key.tuning = b.tuning()
+	if !key.back {
+		key.tuning = shared.tuning
 	}
 	if len(dynamic) > 0 {
 		key.dynamic = configgen.Said(dynamic)
@@ -76,6 +76,7 @@ type common struct {
 	settings    configgen.Settings
 	firstBroker string // SHA-256 of the file that supplied the inter-broker configs
 	model       int32  // the broker of that file
+	tuning      configgen.Tuning
 }
 
 func (b *Builder) loadCommon() (common, error) {
@@ -93,7 +94,7 @@ func (b *Builder) loadCommon() (common, error) {
 	}
 	model := modelsFirst(m, b.In.Snapshot)[0].ID
 	file, _ := b.In.Snapshot.Files[model].Get()
-	b.common = &common{firstBroker: file.SHA256, model: model, settings: configgen.Settings{
+	b.common = &common{firstBroker: file.SHA256, model: model, tuning: b.tuning(), settings: configgen.Settings{
 		Quorum:           quorumOf(m),
 		ZooKeeperConnect: m.ZooKeeper.Connect, KafkaVersion: m.Bridge(), MetadataVersion: ibp, InterBroker: ib, ControllerKeys: m.ControllerKeys(),
 	}}

@@ -12,7 +12,7 @@ import (
 
 // revision counts the changes to what migrator writes into properties files. Raise it with each
 // such change, so that approved plans continue with their approved files.
-const revision = 3
+const revision = 4
 
 // RenderingOf is recorded with an approval. It leaves out the values of secrets. The text that it
 // hashes is a stored format: append a new input only if it is set.

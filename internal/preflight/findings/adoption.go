@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/config"
+	"migrator/internal/configgen"
 	"migrator/internal/kafka/configdef"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/planner"
@@ -36,7 +37,7 @@ func checkUncorrectedConfigs(l *look) {
 func (l *look) corrections() []planner.Correction {
 	all, _ := planner.Corrections(l.s.Migration, l.s.Snapshot, nil)
 	return slices.DeleteFunc(all, func(c planner.Correction) bool {
-		return len(slices.DeleteFunc(c.Keys, configdef.IsTopicDefault)) == 0
+		return !slices.ContainsFunc(c.Keys, func(key string) bool { return !configdef.IsTopicDefault(key) && !configgen.IsTuning(key) })
 	})
 }
 

@@ -25,6 +25,7 @@ func TestAdoption_Findings(t *testing.T) {
 		secured   = authorizerKey + "=" + aclAuthorizer + "\nsuper.users=User:broker\n"
 		mutualTLS = secured + "listeners=SSL://:9092\nsecurity.inter.broker.protocol=SSL\nssl.client.auth=required\n"
 		open      = "super.users=User:ANONYMOUS\n"
+		tuned     = "leader.imbalance.check.interval.seconds=999999999\nzookeeper.max.in.flight.requests=200\n"
 	)
 	unprovisioned := healthy()
 	unprovisioned.Migration.Nodes = unprovisioned.Migration.Nodes[:4]
@@ -32,11 +33,12 @@ func TestAdoption_Findings(t *testing.T) {
 	randomID.Snapshot.Meta[3001] = known([]facts.MetaProperties{{Dir: "/var/lib/kafka/metadata", Exists: true, ClusterID: "random"}})
 	judgeAll(t, []seen{
 		{"a random cluster ID", randomID, "MIG306", Found, "revert"},
-		{"a correct controller", begunByHand("", ""), codeUncorrected, Clear, ""},
+		{"a correct controller", begunByHand("", tuned), codeUncorrected, Clear, ""},
+		{"Kafka's rebalancing", begunByHand("", ""), codeUncorrected, Found, "leader.imbalance.check.interval.seconds"},
 		{"no authorizer", begunByHand(secured, ""), codeUncorrected, Found, authorizerKey},
 		{"no topic default", begunByHand("log.cleanup.policy=compact\n", ""), codeUncorrected, Found, "log.cleanup.policy"},
 		{"another topic default", begunByHand("log.roll.hours=168\n", "log.roll.hours=1\n"), codeUncorrected, Found, "log.roll.hours"},
-		{"Kafka's topic default", begunByHand("log.roll.hours=168\n", ""), codeUncorrected, Clear, ""},
+		{"Kafka's topic default", begunByHand("log.roll.hours=168\n", tuned), codeUncorrected, Clear, ""},
 		{"another directory", begunByHand("", "log.dirs=/tmp/logs\n"), codeUncorrected, Unknown, "correct its log_dirs"},
 		{"settings move the directories", begunByHand("", "log.dirs=/first,/var/lib/kafka/metadata\n"), codeUncorrected, Unknown, "without its metadata log"},
 		{"another listener", begunByHand("", "controller.listener.names=CTL\n"), codeUncorrected, Unknown, "quorum.listener"},
