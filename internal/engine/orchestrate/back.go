@@ -2,12 +2,14 @@ package orchestrate
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/digests"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
@@ -76,6 +78,11 @@ func (c *commander) turnBack(r request, built planner.Built, choice revert.Choic
 			return err
 		}
 	}
+	if repairs := c.eval.repairedFiles(); len(repairs.edits) > 0 && c.run.storeContents(&repairs.Built) {
+		if err := c.note(r, record.KindEdited, record.Body{Edits: repairs.edits}); err != nil {
+			return err
+		}
+	}
 	if !c.run.approve(&built, r.Command) {
 		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken)
 	}
@@ -87,7 +94,36 @@ func (e *evaluator) buildRevert(to cluster.Phase) (planner.Built, revert.Choice,
 	if err != nil {
 		return planner.Built{}, revert.Choice{}, err
 	}
-	return revert.Build(revert.Inputs{
-		Inputs: planner.Inputs{Migration: e.rec.live, Snapshot: e.Snapshot, ClusterID: e.rec.state.ClusterID, Plan: row, Nodes: e.rec.state.Nodes, Located: e.Located.Phase, Hooked: e.rec.state.HookedNodes(), Took: took(e.rec.state), Memo: &e.memo},
-		State:  e.rec.state, Content: e.deps.Blobs.Get})
+	repairs := e.repairedFiles()
+	s, err := record.Apply(e.rec.state, record.Event{Seq: e.rec.state.Seq, Kind: record.KindEdited, Body: record.Body{Edits: repairs.edits}})
+	if err != nil {
+		return planner.Built{}, revert.Choice{}, err
+	}
+	content := func(sha string) ([]byte, error) {
+		if file, repaired := repairs.Contents[sha]; repaired {
+			return file, nil
+		}
+		return e.deps.Blobs.Get(sha)
+	}
+	return revert.Build(revert.Inputs{State: s, Content: content, Inputs: planner.Inputs{Migration: e.rec.live, Snapshot: e.Snapshot,
+		ClusterID: s.ClusterID, Plan: row, Nodes: s.Nodes, Located: e.Located.Phase, Hooked: s.HookedNodes(), Took: took(s), Memo: &e.memo}})
+}
+
+// fileRepairs are edits with the contents that result from them.
+type fileRepairs struct {
+	planner.Built
+	edits []record.Edit
+}
+
+// repairedFiles returns the harmless edits that were made during a revert, when no command can accept
+// them. The revert that replaces it keeps them, or it would write back the line that stops a broker.
+func (e *evaluator) repairedFiles() fileRepairs {
+	s, found := e.rec.state, maps.Clone(e.Edits)
+	maps.DeleteFunc(found, func(_ int32, edit gates.Edit) bool { return !edit.Harmless })
+	if v, _ := e.Judgement.Verdict(gates.EditsSafe); !s.Reverting() || v.Result == gates.Fail {
+		return fileRepairs{}
+	}
+	in := planner.Inputs{Migration: e.rec.live, Snapshot: e.Snapshot, ClusterID: s.ClusterID}
+	built, edits, _ := planner.BuildAccept(in, s, found, e.deps.Blobs.Get) // on an error, the plan lists the lines that it drops
+	return fileRepairs{built, edits}
 }

@@ -123,3 +123,28 @@ func TestRestart_WithoutAnEditAnnouncesNoRestoration(t *testing.T) {
 		}
 	})
 }
+
+func TestRevert_KeepsTheRepairOfAnAcceptedEditOnEveryBroker(t *testing.T) {
+	t.Parallel()
+	checkpointAt(t, "hybrid").forkUnaudited(t, func(f *fixture) {
+		brokers, _ := f.c.NodeIDs()
+		for _, id := range brokers {
+			f.c.EditLine(id, badEdit)
+		}
+		time.Sleep(time.Minute)
+		f.nodes("accept", "")
+		f.revert(cluster.Initial)
+		f.reach(hasRunStatus(status.Blocked))
+		for _, id := range brokers {
+			f.must(f.c.PutFile(id, bytes.ReplaceAll(f.c.FileOf(id), []byte(badEdit+"\n"), nil)))
+		}
+		time.Sleep(time.Minute)
+		f.revert(cluster.Initial)
+		f.expect("the end of the revert", isOffered("initial"))
+		for _, id := range brokers {
+			if bytes.Contains(f.c.FileOf(id), []byte(badEdit)) {
+				f.t.Errorf("broker %d has the bad line again", id)
+			}
+		}
+	})
+}
