@@ -33,12 +33,14 @@ func (x *runner) removeLimits(ctx context.Context, brokers []int32) {
 		// A controller that has refused the limit also refuses its removal. No permit outlasts this time.
 		log, settled := x.eval.Snapshot.Log.Fresh(limit.Changed.Add(2 * x.cfg.Gates.MaxFactAge)).Get()
 		absent := settled && !slices.Contains(log.Limited(), id)
+		newest, _ := x.eval.Snapshot.Log.Get()
+		values := limit.ToRestore(newest, id)
 		acting, _ := x.begin(ctx, a.ID)
 		go func() {
 			defer panics.Contain(ctx)
 			err := checkLock(acting)
 			if err == nil {
-				err = x.deps.Executor.RemoveLimit(acting, id, limit.Previous)
+				err = x.deps.Executor.RemoveLimit(acting, id, values)
 			}
 			if absent {
 				err = nil

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"maps"
 	"time"
 
 	"migrator/internal/kafka/cluster"
@@ -22,6 +23,18 @@ func NewLimit(log facts.Log, broker int32) *Limit {
 		}
 	}
 	return &l
+}
+
+// ToRestore returns the values that replace the limit. One that an operator has set meanwhile is kept.
+func (l Limit) ToRestore(log facts.Log, broker int32) map[string]string {
+	values := map[string]string{}
+	maps.Copy(values, l.Previous)
+	for key, limited := range cluster.ConnectionLimit() {
+		if value, set := log.Image.BrokerConfigs[broker][key]; set && value != *limited {
+			values[key] = value
+		}
+	}
+	return values
 }
 
 // NodeLimit is the last connection limit of a broker.

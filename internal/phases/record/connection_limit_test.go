@@ -1,0 +1,19 @@
+package record
+
+import (
+	"maps"
+	"testing"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+)
+
+func TestLimit_RestoresPreviousValuesButKeepsNewerOnes(t *testing.T) {
+	limit := Limit{Previous: map[string]string{"max.connections": "500", "max.connections.per.ip": "50"}}
+	inLog := map[string]string{"max.connections": "7000", "max.connections.per.ip": "0", cluster.LimitMarkKey: cluster.LimitMark}
+	got := limit.ToRestore(facts.Log{Image: kraftlog.Image{BrokerConfigs: map[int32]map[string]string{2: inLog}}}, 2)
+	if want := map[string]string{"max.connections": "7000", "max.connections.per.ip": "50"}; !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
