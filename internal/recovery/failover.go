@@ -16,7 +16,9 @@ const DiscardsDirectChanges = "discard the changes that only ZooKeeper has"
 // plans for a stalled or lost quorum do not count, because nothing can be applied through it first.
 func (p *Plan) MayDiscardDirectChanges(o quorum.Observation) bool {
 	health := quorum.Judge(o)
-	restartsVoter := func(s Step) bool { return slices.Contains([]Kind{Stop, Configure, Restart}, s.Kind) && health.IsAlive(s.Node) }
+	restartsVoter := func(s Step) bool {
+		return slices.Contains([]Kind{Stop, Configure, Restart}, s.Kind) && health.IsAlive(s.Node)
+	}
 	return p.state == cluster.StateMigration && health.Verdict.Commits() && slices.ContainsFunc(p.Steps, restartsVoter)
 }
 

@@ -45,5 +45,8 @@ func (e *Executor) applyConfigs(ctx context.Context, c gates.DirectConfigs) erro
 			change.Values[key] = &value
 		}
 	}
-	return e.kafka.AlterConfigs(ctx, change)
+	if err := e.kafka.AlterConfigs(ctx, change); err != nil {
+		return fmt.Errorf("%s: %w; if Kafka rejects one of them, correct or remove it in the znode", sanitize.Line(strings.Join(c.Keys, ", ")), err)
+	}
+	return nil
 }

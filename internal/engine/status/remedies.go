@@ -107,7 +107,8 @@ func (p Problem) replaces(in *Input, r Remedy) bool {
 	}
 	failedStep := p.ID == StepBlocked && in.State.Blocked.Gate == "" && !in.State.Blocked.TimedOut
 	knowsWhyDown := len(r.revives) > 0 && (failedStep || p.ID == diskEmpty)
-	return knowsWhyDown || slices.Contains(p.Explains, r.Problem)
+	needsNewService := p.ID == MigrationBroken && r.Problem == SectionInterrupted // this one cannot finish the section
+	return knowsWhyDown || needsNewService || slices.Contains(p.Explains, r.Problem)
 }
 
 // precedes reports whether the problem must be over before the action is taken.

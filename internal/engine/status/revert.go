@@ -196,6 +196,8 @@ func (r Revert) obstacle(in *Input, p Problem) (Availability, string) {
 		return RevertOnHold, "restore ZooKeeper first"
 	case p.ID == QuorumUnavailable && r.needsQuorum(in):
 		return RevertOnHold, "restore the controller quorum first"
+	case p.ID == MetadataDiverged && len(in.Monitor.resync.Direct) > 0:
+		return RevertUnsafe, "ZooKeeper has changes that the metadata log lacks"
 	case p.ID == DualWriteStopped, p.ID == MetadataDiverged, slices.Contains(p.Gates, gates.Parity) && diverged(in):
 		return RevertUnsafe, "ZooKeeper is missing metadata changes"
 	case r.needsQuorum(in) && slices.Contains(p.Gates, gates.DualWrite) && failing(in, gates.DualWrite):
