@@ -7,11 +7,14 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/rehearse/lab"
 )
 
 // A tool raises the retention of a topic and of all brokers, and deletes a topic's size limit.
@@ -56,6 +59,55 @@ func TestAdopt_KeepsConfigsThatOnlyZooKeeperHas(t *testing.T) {
 	}
 	if exit, audit := op.compareMetadata(); len(want) > 0 || exit != 0 || *op.status().Phase != cluster.Load {
 		t.Errorf("the brokers do not use %v; differences: %q", want, audit.Differences)
+	}
+}
+
+// A broker that restarts in KRaft mode would delete the records with the retention in the metadata log.
+func TestHybrid_KeepsRecordsOfARetentionThatOnlyZooKeeperHas(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	c := startCluster(t, lab.Options{ExtraBroker: []string{"log.initial.task.delay.ms=500", "log.retention.check.interval.ms=1000"}})
+	admin := adminOf(t, c)
+	client, err := kgo.NewClient(kgo.SeedBrokers(c.Bootstrap()...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	produce := func(topic string) {
+		var records []*kgo.Record
+		for i := range int32(300) {
+			records = append(records, &kgo.Record{Topic: topic, Partition: i % 3})
+		}
+		if err := client.ProduceSync(t.Context(), records...).FirstErr(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	intactPartitions := func(topic string) (intact int) {
+		starts, err := admin.ListStartOffsets(t.Context(), topic)
+		if err != nil || starts.Error() != nil {
+			return -1
+		}
+		starts.Each(func(o kadm.ListedOffset) { intact += 1 - min(int(o.Offset), 1) })
+		return intact
+	}
+	makeTopic(t.Context(), t, admin, 3, 1, map[string]*string{"retention.ms": new("1000")}, "ledger")
+	makeTopic(t.Context(), t, admin, 3, 1, map[string]*string{"retention.ms": new("1000")}, "scratch")
+	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "3m"})
+	op.advance(op.drive(6*time.Minute, offers("hybrid")))
+	op.untilModes(cluster.KRaft, 1)
+	op.rests()
+	inZooKeeperMode := len(op.inMode(cluster.ZKMigrating))
+
+	setInZooKeeper(t, connectZooKeeper(t, c), "topics/ledger", `"retention.ms":"604800000"`)
+	op.must("resume", op.name)
+	op.until("the restart waits", time.Minute, func() bool { return gateMentions(op.status(), gates.FailoverSafe, "fail", "ledger") })
+	produce("ledger")
+	op.reviewAndApprove("604800000", "migration", "repair", op.name)
+	op.drive(6*time.Minute, offers("dual-write"))
+	produce("scratch")
+	op.until("each broker has applied the retention", time.Minute, func() bool { return intactPartitions("scratch") == 0 })
+	if intact := intactPartitions("ledger"); inZooKeeperMode == 0 || intact < inZooKeeperMode {
+		t.Errorf("%d partitions have their records, although %d brokers were in a ZooKeeper mode", intact, inZooKeeperMode)
 	}
 }
 

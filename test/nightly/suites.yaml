@@ -388,6 +388,7 @@ suites:
       - TestTieredStorage_ABrokerWhoseManagerFailsGetsNoLeaders
       - TestLoad_RestartsARestoredControllerFirst
       - TestAdopt_KeepsConfigsThatOnlyZooKeeperHas
+      - TestHybrid_KeepsRecordsOfARetentionThatOnlyZooKeeperHas
       - TestTokens_ChangesReachZooKeeperModeBrokers
       - TestQuote_AuthorizerThatIsNeverReady
       - TestQuote_NoAuthOfTheActiveController

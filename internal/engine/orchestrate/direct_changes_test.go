@@ -128,3 +128,20 @@ func TestDirectChange_DuringFinalize(t *testing.T) {
 		},
 	})
 }
+
+func TestDirectChange_HoldsTheNextBrokerOfHybrid(t *testing.T) {
+	t.Parallel()
+	checkpointAt(t, "hybrid").fork(t, func(f *fixture) {
+		f.raiseRetentionDuringPlan()
+		f.expect("the gate", fails(gates.FailoverSafe))
+		time.Sleep(3 * time.Minute)
+		if s := f.m.Status(); len(s.BrokersIn(cluster.KRaft)) != 1 || !offersRepair(s) || s.Commands()[0].Verb != "repair" {
+			f.t.Fatalf("brokers %v are in KRaft mode: %s", s.BrokersIn(cluster.KRaft), banner(s))
+		}
+		f.must(repairTopicIDs(f.try))
+		f.expect("the next plan", isOffered("dual-write"))
+		if inLog, _ := f.c.TopicConfig("orders", "retention.ms"); inLog != raisedRetention {
+			f.t.Errorf("retention.ms is %q", inLog)
+		}
+	})
+}

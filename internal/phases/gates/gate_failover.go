@@ -10,12 +10,12 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// FailoverSafe precedes every stop of a controller. During dual write, each newly elected controller
-// overwrites ZooKeeper with the metadata log.
+// FailoverSafe precedes every stop of a controller, and each restart of hybrid. During dual write, a
+// newly elected controller overwrites ZooKeeper with the metadata log, and a KRaft-mode broker reads only that log.
 const FailoverSafe = "failover-safe"
 
-var failoverSafeGate = availability(FailoverSafe, "MIG510", "A controller failover discards no change that only ZooKeeper has.",
-	"A controller failover would discard changes that only ZooKeeper has.", judgeFailoverSafe).
+var failoverSafeGate = availability(FailoverSafe, "MIG510", "The next restart discards no change that only ZooKeeper has.",
+	"The next restart would discard changes that only ZooKeeper has.", judgeFailoverSafe).
 	with(Profile{Traits: SlowToRead | ReadOnDemand, Remedy: ReconcileStores,
 		ManualCheck: "during dual write, every change that a tool has made with --zookeeper was repeated with --bootstrap-server"})
 
@@ -24,7 +24,8 @@ const unscannedLimit = 2 * time.Minute
 
 func judgeFailoverSafe(l *look) {
 	l.todo = directChangesToDo(l.migration())
-	if !l.causesFailover() {
+	movesBrokers := l.v.Step != nil && slices.ContainsFunc(cluster.IDs(l.v.Settings.Inventory.Brokers), l.inBatch)
+	if !movesBrokers && !l.causesFailover() {
 		l.pass("the step causes no failover")
 		return
 	}
@@ -35,16 +36,18 @@ func judgeFailoverSafe(l *look) {
 	}
 	if since := l.v.Memory.unscanned; !since.IsZero() && l.v.Now.Sub(since) > unscannedLimit {
 		zk, _ := l.v.Snapshot.ZKTopics.Get()
-		l.todo = advice{"A failover would discard any change that only ZooKeeper has.", "Make the znodes readable, or override the gate."}
+		l.todo = advice{"The restart would discard any change that only ZooKeeper has.", "Make the znodes readable, or override the gate."}
 		l.bad("unread znodes", "ZooKeeper cannot be read: %s", sanitize.Cause(cmp.Or(l.v.Snapshot.ZKTopics.Cause(), zk.Settings.Cause())))
 		l.headline("ZooKeeper cannot be compared with the metadata log.")
 		return
 	}
 	l.requireNewComparison()
 	for _, s := range l.v.Memory.parity.streaks.possiblyDirect(lg.Image) {
-		if s.confirmed {
+		switch {
+		case movesBrokers && !s.setting: // topics and partitions come from the controller in every mode
+		case s.confirmed:
 			l.bad(s.text, "%s", s.text)
-		} else {
+		default:
 			l.unsure("found in one scan; checking again: %s", s.text)
 		}
 	}
@@ -92,7 +95,8 @@ func observeUnscanned(since time.Time, v *View) time.Time {
 }
 
 func directChangesToDo(migration string) advice {
-	return advice{"ZooKeeper has changes that the KRaft metadata log lacks, probably from a tool that writes to ZooKeeper directly. The next controller failover discards them.",
+	return advice{"ZooKeeper has changes that the KRaft metadata log lacks, probably from a tool that writes to ZooKeeper directly. " +
+		"The next controller failover discards them, and a broker in KRaft mode ignores them.",
 		"Apply topic and broker configs with " + cmdline.For(migration, "migrator migration repair").Code() + ". Repeat any other change with --bootstrap-server in place of --zookeeper. " +
 			"To discard the changes, restart the active controller, and override the gate " + FailoverSafe + " when the restart waits for it."}
 }

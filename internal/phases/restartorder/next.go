@@ -130,7 +130,7 @@ func stepGates(p plan.Plan, step plan.Step, pending func(plan.Step) bool) []stri
 	if waitsForDualWrite(step) {
 		step.Before = append(slices.Clone(step.Before), gates.Drained)
 	}
-	if mayFailOver(p, step) {
+	if mayDiscardDirectChanges(p, step) {
 		step.Before = append(slices.Clone(step.Before), gates.FailoverSafe)
 	}
 	if step.Kind == plan.DrillStep {
@@ -163,13 +163,15 @@ func stepGates(p plan.Plan, step plan.Step, pending func(plan.Step) bool) []stri
 	return before
 }
 
-// mayFailOver reports whether a step restarts a controller before the migration has ended. The gate
-// decides whether that is the active one. A revert's permanent stop of all controllers elects none.
-func mayFailOver(p plan.Plan, step plan.Step) bool {
+// mayDiscardDirectChanges reports whether a step moves a broker to KRaft mode, or restarts a controller
+// before the migration has ended. The gate decides whether that is the active one. A revert's
+// permanent stop of all controllers elects none.
+func mayDiscardDirectChanges(p plan.Plan, step plan.Step) bool {
 	restartsMigrating := step.Mode == cluster.KRaftMigrating && step.Kind != plan.Provision
 	restartsController := restartsMigrating || step.Rule == plan.ActiveCtlLast || step.Kind == plan.DrillStep
 	entry, _ := catalog.Named(p.Called())
-	return restartsController && !entry.Journey
+	leavesZooKeeper := step.Kind == plan.Roll && p.Called() == string(cluster.Hybrid)
+	return leavesZooKeeper || restartsController && !entry.Journey
 }
 
 // withStartupGates returns the step's gates, and those on the metadata that a node loads when it
