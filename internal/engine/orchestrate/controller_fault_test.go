@@ -20,7 +20,8 @@ func TestStatus_ReportsControllerFaultBeforeWaitingBroker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newFixture(t, simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()).start()
 		d.reach(func(s status.Status) bool {
-			return s.Step != nil && s.Plan.Name == "hybrid" && s.Step.ID == "roll-broker-2"
+			inHybrid := s.Step != nil && s.Plan.Name == "hybrid"
+			return inHybrid && s.Step.ID == "roll-broker-2" && s.Step.StoppedNode()
 		})
 		d.c.FailLeaders(numberFormatFault)
 		d.reach(detailHas("; waiting: no-controller-fault fail: controller 300"))
