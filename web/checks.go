@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
@@ -20,6 +21,7 @@ type ChecksPage struct {
 	Ahead    []Ahead
 
 	Overrides []status.Override
+	Table     commands.Table
 
 	Preflight    Preflight
 	Applications Metric
@@ -46,19 +48,27 @@ type Ahead struct {
 }
 
 // NewChecksPage groups the gates into those that block now, those that pass, and those that are
-// required later.
-func NewChecksPage(s status.Status, path string, survey facts.Fact[facts.Preflight], notice *Notice, now time.Time) ChecksPage {
-	out := ChecksPage{Still: newSubpage(s, path, notice, now), Overrides: s.Overrides, Preflight: newPreflight(s, survey, now), CanCompare: canCompare(s)}
+// required later. overriding is the gate whose form is open.
+func NewChecksPage(s status.Status, path, overriding string, survey facts.Fact[facts.Preflight], notice *Notice, now time.Time) ChecksPage {
+	out := ChecksPage{Still: newSubpage(s, path, notice, now), Overrides: s.Overrides, Table: s.CommandTable,
+		Preflight: newPreflight(s, survey, now), CanCompare: canCompare(s)}
 	if all := s.Applications.List(); s.Applications != nil {
 		out.Applications, out.Watched, out.Unlisted = applicationsCard(*s.Applications), all[:min(len(all), maxWatched)], max(len(all)-maxWatched, 0)
 	}
 	listed := map[string]bool{}
+	gateRow := func(g status.Gate) Gate {
+		row := gate(s, g, now)
+		if row.Open = g.Name == overriding; row.Open {
+			row.Reason = notice.Entry("reason")
+		}
+		return row
+	}
 	for _, c := range s.Problems {
 		h := Hold{Problem: c, Nodes: nodeLinks(s, c.Nodes)}
 		for _, g := range s.Gates {
 			if g.Verdict != "pass" && !listed[g.Name] && slices.Contains(c.Gates, g.Name) {
 				listed[g.Name] = true
-				h.Checks = append(h.Checks, gate(g, s.Name, now))
+				h.Checks = append(h.Checks, gateRow(g))
 			}
 		}
 		for _, name := range c.Hides {
@@ -71,7 +81,7 @@ func NewChecksPage(s status.Status, path string, survey facts.Fact[facts.Preflig
 	}
 	var later []string
 	for _, g := range s.Gates {
-		switch row := gate(g, s.Name, now); {
+		switch row := gateRow(g); {
 		case g.Accepted: // passes because an operator overrode it
 			out.Accepted = append(out.Accepted, row)
 		case g.Verdict == "pass":

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/engine/status/waves"
 	"migrator/internal/kafka/cluster"
@@ -26,6 +27,7 @@ type ClusterListPage struct {
 	Holders             []waves.Holder
 	Pausable, Resumable int
 	Withdrawable        int
+	Bases               Bases
 	Empty               string
 	Barred              string // why the user cannot run commands
 	KRaft               []KRaftCluster
@@ -48,9 +50,26 @@ func (f ClusterFilter) url() string {
 // WaveCard is a wave with its clusters.
 type WaveCard struct {
 	waves.Wave
-	Only bool // the service has no other wave
-	Note string
-	Rows []Cluster
+	Only  bool // the service has no other wave
+	Note  string
+	Rows  []Cluster
+	Bases Bases
+}
+
+// Bases has, for each cluster that a fleet command applies to, the basis of that command.
+type Bases struct{ Resume, Withdraw map[string]string }
+
+func basesOf(clusters []status.Status) Bases {
+	of := func(name commands.Name) map[string]string {
+		bases := map[string]string{}
+		for _, s := range clusters {
+			if c := s.Command(name, ""); c.Possible {
+				bases[s.Name] = c.Basis
+			}
+		}
+		return bases
+	}
+	return Bases{of(commands.FleetResume), of(commands.FleetWithdraw)}
 }
 
 // StateFilter counts the clusters in one state, and links to them.
@@ -64,6 +83,7 @@ type Cluster struct {
 	Name, State, Word, Story string
 	Phase, BrokersUp, Kafka  string
 	Starts                   string // when a deferred plan starts
+	Canceled                 *status.Canceled
 	Ribbon                   []Stop
 	Lasts                    *Age // time in the current state
 	Stale, Warning, Pausing  bool
@@ -80,11 +100,13 @@ func NewClusterListPage(all []status.Status, filter ClusterFilter, now time.Time
 		out.Pausable, out.Resumable = out.Pausable+w.Pausable, out.Resumable+w.Resumable
 		out.Withdrawable += w.Withdrawable
 		card := WaveCard{Wave: w, Only: len(list) == 1, Rows: slices.DeleteFunc(slices.Clone(rows), func(c Cluster) bool { return !slices.Contains(w.Clusters, c.Name) })}
+		members, _ := waves.Select(all, w.Number) // the wave exists
+		card.Bases = basesOf(members)
 		if card.Note = waveNote(card); len(card.Rows) > 0 {
 			out.Waves = append(out.Waves, card)
 		}
 	}
-	out.Holders = waves.Holders(all)
+	out.Holders, out.Bases = waves.Holders(all), basesOf(all)
 	if len(list) < 2 {
 		out.Urgent = nil // they are already at the top of the list
 	}
@@ -167,5 +189,6 @@ func clusterRow(s status.Status, now time.Time) Cluster {
 	}
 	return Cluster{Name: s.Name, State: stateClass(s), Word: stateWord(s), Story: s.Story.Headline, Lasts: stateAge(s, now),
 		Phase: phaseOf(s), BrokersUp: fmt.Sprintf("%d / %d", up, countBrokers(s)), Kafka: kafkaVersion(s), Ribbon: ribbon(s),
-		Starts: s.Starts(), Pausing: s.Pause != nil && stateWord(s) != status.StatePaused, Stale: stale(s, now), Warning: s.Severity == status.SeverityWarning}
+		Canceled: s.Canceled,
+		Starts:   s.Starts(), Pausing: s.Pause != nil && stateWord(s) != status.StatePaused, Stale: stale(s, now), Warning: s.Severity == status.SeverityWarning}
 }

@@ -5,6 +5,7 @@ import (
 	"net/url"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/engine/status/waves"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 )
@@ -19,7 +20,8 @@ type Frame struct {
 	Pages      []PageLink
 	About      string // the cluster's version and size
 	Notice     *Notice
-	LocalTime  bool // the browser can convert the page's times; other pages use UTC throughout
+	Results    *waves.Results // of the fleet command that the page answers
+	LocalTime  bool           // the browser can convert the page's times; other pages use UTC throughout
 	Reader
 
 	State string // CSS class of the migration's state
@@ -47,6 +49,9 @@ type Reader struct {
 
 // SetReader completes the header.
 func (f *Frame) SetReader(r Reader) { f.Reader = r }
+
+// Answer makes the page the answer to a form of the fleet.
+func (f *Frame) Answer(notice *Notice, results *waves.Results) { f.Notice, f.Results = notice, results }
 
 // ShowDelta keeps the comparison with an earlier plan on the page through its updates.
 func (f *Frame) ShowDelta(from string, delta *PlanDelta) {
@@ -91,6 +96,7 @@ var pages = map[string]pageSpec{
 	"/checks":    {"Checks", "", 2},
 	"/timeline":  {"Timeline", "", 5},
 	"/change":    {"Plan", "/plan", 3},
+	"/abandon":   {"Abandon", "/plan", 3},
 	"/back":      {"Revert", "/plan", 10},
 	"/quorum":    {"Nodes", "/nodes", 2},
 	"/preflight": {"Checks", "/checks", 5},

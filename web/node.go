@@ -7,9 +7,9 @@ import (
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/timeline"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 )
@@ -17,15 +17,15 @@ import (
 // NodePage shows a node's state, its planned changes and its history.
 type NodePage struct {
 	Still
-	Node     Node
-	Latency  string            // of the canary; empty if unknown
-	Steps    []status.StepView // the steps that affect the node, with only its diffs
-	Acts     []Line            // newest first
-	Noticed  []string          // server log lines that relate to the migration
-	Log      []LogFile
-	NoLog    string // why the server log cannot be shown
-	Commands []Command
-	Lose     string // the accept value that declares the broker lost; empty unless it is down and not yet declared lost
+	Node          Node
+	Latency       string            // of the canary; empty if unknown
+	Steps         []status.StepView // the steps that affect the node, with only its diffs
+	Acts          []Line            // newest first
+	Noticed       []string          // server log lines that relate to the migration
+	Log           []LogFile
+	NoLog         string // why the server log cannot be shown
+	Commands      []Command
+	Lose, Restart commands.Command
 }
 
 // LogFile is the tail of one server log.
@@ -60,9 +60,7 @@ func NewNodePage(s status.Status, id int32, log Log, events []timeline.Event, no
 	out.Title = s.Name + ": " + out.Node.Name
 	out.Again, out.RefreshSeconds = out.Node.URL, 15 // each update reads the log on the node
 	out.Commands = []Command{{"server log", cmdline.For(s.Name, "migrator node logs --node %v", id).String()}}
-	if n := s.Nodes[i]; n.Role == cluster.Broker && !n.Lost && out.Node.Tile.health == status.NodeFailed {
-		out.Lose = fmt.Sprintf("%s-%d", n.Role, id)
-	}
+	out.Lose, out.Restart = s.Command(commands.DeclareLost, fmt.Sprint(id)), s.Command(commands.NodeRestart, fmt.Sprint(id))
 	if s.Plan != nil {
 		for _, st := range s.Plan.Steps {
 			if !slices.Contains(st.Batch, id) {

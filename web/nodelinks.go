@@ -18,11 +18,32 @@ type NodeLink struct {
 // maxNodeLinks limits the nodes that a problem links to. The node list shows the rest.
 const maxNodeLinks = 3
 
+// remedyLinks lead to the first action. If that is to restore a file, they lead to each node's.
+func remedyLinks(s status.Status) (out []NodeLink) {
+	for i, r := range s.Actions() {
+		if r.Command == nil || i > 0 && r.Command.Verb != "file" {
+			break
+		}
+		if link := remedyLink(s, *r.Command); link != nil {
+			out = append(out, *link)
+		}
+		if r.Command.Verb != "file" {
+			break
+		}
+	}
+	return out
+}
+
 // remedyLink is the dashboard's counterpart of the command that a problem offers, if it has one.
 func remedyLink(s status.Status, command status.Act) *NodeLink {
 	link := &NodeLink{Name: command.Label}
-	if page, ok := map[string]string{"quorum": "/quorum", "gates": "/checks", "accept": "/checks", "compare": "/checks", "journal": "/journal", "preflight": "/preflight"}[command.Verb]; ok {
+	pages := map[string]string{"quorum": "/quorum", "gates": "/checks", "compare": "/checks", "journal": "/journal", "preflight": "/preflight"}
+	if page, ok := pages[command.Verb]; ok {
 		link.URL = page + "?name=" + url.QueryEscape(s.Name)
+		return link
+	}
+	if command.Verb == "accept" {
+		link.URL = overrideURL(s.Name, command.Gate)
 		return link
 	}
 	if command.Verb == "revert" {

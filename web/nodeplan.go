@@ -22,7 +22,8 @@ func NewNodePlanPage(s status.Status, kind, node string, p *status.Plan, why str
 		if node != "" {
 			argv = append(argv, "--node", node)
 		}
-		out.ask(Approval{Verb: "node", Button: nodePlanButtons[kind], Fields: map[string]string{"kind": kind, "node": node}, Command: cmdline.Join(argv)})
+		out.ask(Approval{Verb: "node", Button: nodePlanButtons[kind], Basis: p.Basis,
+			Fields: map[string]string{"kind": kind, "node": node}, Command: cmdline.Join(argv)})
 	}
 	return out
 }

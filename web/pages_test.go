@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/timeline"
 	"migrator/internal/kafka/cluster"
@@ -34,7 +35,7 @@ func renderPage(t *testing.T, template string, v any) string {
 // of the ISR.
 func waitingStatus() status.Status {
 	s := asking()
-	s.RunStatus, s.Plan = status.Waiting, nil
+	s.RunStatus, s.Plan, s.CommandTable = status.Waiting, nil, s.CommandTable[1:]
 	s.Gates[1].Later = true
 	s.Gates = append(s.Gates, status.Gate{Name: "no-offline-partition", Kind: "availability", Verdict: "pass", Accepted: true, Evidence: "old-0 is offline, accepted", Subjects: []string{"old-0"}})
 	s.Story = status.Story{State: status.StoryWaiting, Headline: "Broker 3 lags behind.", Why: "1 partition lacks a replica", ToDo: "Nothing yet.", Problem: "lagging"}
@@ -98,7 +99,8 @@ func TestClusterList_SortsByUrgency(t *testing.T) {
 // Blocking findings come first regardless of their codes. Without a survey, the page shows no
 // result.
 func TestPreflightPage_ListsBlockingFindingsFirst(t *testing.T) {
-	page := renderPage(t, "checks-page", NewChecksPage(waitingStatus(), "/preflight", facts.Known(samplePreflight(), "survey", now), nil, now))
+	page := renderPage(t, "checks-page",
+		NewChecksPage(waitingStatus(), "/preflight", "", facts.Known(samplePreflight(), "survey", now), nil, now))
 	at := -1
 	for _, code := range []string{"MIG202", "MIG230", "MIG210", "MIG211"} {
 		next := strings.Index(page, `id="`+code)
@@ -113,7 +115,7 @@ func TestPreflightPage_ListsBlockingFindingsFirst(t *testing.T) {
 		">MIG202<":                              facts.Known(facts.Preflight{RuledOut: []string{"MIG202"}}, "survey", now),
 		"No finding blocks":                     facts.Known(facts.Preflight{}, "survey", now),
 	} {
-		if page := renderPage(t, "checks-page", NewChecksPage(waitingStatus(), "/preflight", seen, nil, now)); !strings.Contains(page, want) {
+		if page := renderPage(t, "checks-page", NewChecksPage(waitingStatus(), "/preflight", "", seen, nil, now)); !strings.Contains(page, want) {
 			t.Errorf("no %q in\n%s", want, page)
 		}
 	}
@@ -124,12 +126,13 @@ func renderAllPages(t *testing.T) map[string]string {
 	finalize, wait := asking(), waitingStatus()
 	migrating := rolling()
 	migrating.RunStatus, migrating.Plan.Running = status.NeedsApproval, false
+	migrating.CommandTable = finalize.CommandTable
 	node, ok := NewNodePage(migrating, 3001, Log{Known: facts.Lines{Notes: []string{"became active"}, Fatal: []string{"FATAL No space left on <device>"}}, Files: []LogFile{{"/var/log/kafka/server.log", []string{"INFO <started>"}}}}, sampleEvents(), nil, now)
 	if !ok {
 		t.Fatal("no page for node 3001")
 	}
 	return map[string]string{
-		"checks":    renderPage(t, "checks-page", NewChecksPage(wait, "/checks", facts.Fact[facts.Preflight]{}, nil, now)),
+		"checks":    renderPage(t, "checks-page", NewChecksPage(wait, "/checks", "", facts.Fact[facts.Preflight]{}, nil, now)),
 		"nodes":     renderPage(t, "nodes-page", NewNodesPage(wait, "/nodes", "", "", 1, nil, now)),
 		"node":      renderPage(t, "node-page", node),
 		"plan":      renderPage(t, "plan-page", NewPlanPage(summarized(migrating), "/plan", nil, now)),
@@ -138,11 +141,12 @@ func renderAllPages(t *testing.T) map[string]string {
 		"back":      renderPage(t, "plan-page", NewRevertPage(wait, cluster.Initial, revertPlan(), "", Refused("stale-digest", "the plan is <another> now"), now)),
 		"back-none": renderPage(t, "plan-page", NewRevertPage(wait, cluster.Load, nil, "the point of no return and cannot be reverted", nil, now)),
 		"leave":     renderPage(t, "plan-page", NewPlanPage(summarized(finalize), "/plan", nil, now)),
-		"preflight": renderPage(t, "checks-page", NewChecksPage(wait, "/preflight", facts.Known(samplePreflight(), "survey", now.Add(-time.Minute)), nil, now)),
-		"all":       renderPage(t, "all-page", NewClusterListPage([]status.Status{wait, migrating, stuck(), finalize}, ClusterFilter{}, now)),
-		"report":    renderPage(t, "report-page", reportPage(t, migrating)),
-		"quorum":    renderPage(t, "nodes-page", quorumPage(stuck(), nil)),
-		"drill":     renderPage(t, "drill-page", NewDrillPage(wait, nil, now)),
+		"preflight": renderPage(t, "checks-page",
+			NewChecksPage(wait, "/preflight", "", facts.Known(samplePreflight(), "survey", now.Add(-time.Minute)), nil, now)),
+		"all":    renderPage(t, "all-page", NewClusterListPage([]status.Status{wait, migrating, stuck(), finalize}, ClusterFilter{}, now)),
+		"report": renderPage(t, "report-page", reportPage(t, migrating)),
+		"quorum": renderPage(t, "nodes-page", quorumPage(stuck(), nil)),
+		"drill":  renderPage(t, "drill-page", NewDrillPage(wait, nil, now)),
 	}
 }
 
@@ -194,7 +198,8 @@ func TestPages_ShowImpactAboveConfirmation(t *testing.T) {
 func TestChecksPage_OffersToWithdrawAnOverrideThatNoVerdictUses(t *testing.T) {
 	s := waitingStatus()
 	s.Overrides = []status.Override{{Gate: "isr-whole", Subjects: []string{"orders-7"}, By: "ann", Reason: "<old> data"}}
-	page := renderPage(t, "checks-page", NewChecksPage(s, "/checks", facts.Fact[facts.Preflight]{}, nil, now))
+	s.CommandTable = commands.Table{{Name: commands.WithdrawOverride, On: "isr-whole", Possible: true}}
+	page := renderPage(t, "checks-page", NewChecksPage(s, "/checks", "", facts.Fact[facts.Preflight]{}, nil, now))
 	for _, want := range []string{s.Overrides[0].Scope(), "ann: &lt;old&gt; data", s.Name + `/withdraw"`, `name="accept" value="isr-whole"`} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page lacks %q", want)
@@ -205,7 +210,7 @@ func TestChecksPage_OffersToWithdrawAnOverrideThatNoVerdictUses(t *testing.T) {
 func TestChecksPage_DistinguishesVerdictsWithoutColor(t *testing.T) {
 	s := waitingStatus()
 	s.Gates[1].Later = false
-	page := renderPage(t, "checks-page", NewChecksPage(s, "/checks", facts.Fact[facts.Preflight]{}, nil, now))
+	page := renderPage(t, "checks-page", NewChecksPage(s, "/checks", "", facts.Fact[facts.Preflight]{}, nil, now))
 	for _, mark := range []string{"<strong>✗ fail</strong>", "<strong>? unknown</strong>", "<strong>✓ pass</strong>"} {
 		if !strings.Contains(page, mark) {
 			t.Errorf("no %q", mark)

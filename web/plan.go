@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/cmdline"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 )
 
@@ -16,7 +18,7 @@ type PlanPage struct {
 	Form *Approval // nil if the plan cannot be approved now
 	// PlanWord and PlanState label the plan, even while the severity is critical.
 	PlanWord, PlanState string
-	Missing, Why        string // without a plan: the headline and the reason
+	Missing, Why        string // the headline without a plan, and why there is no form
 	FirstApproval       string
 	Revert              *RevertChoice // only for a revert
 }
@@ -24,6 +26,7 @@ type PlanPage struct {
 // Approval is the form below a plan's summary.
 type Approval struct {
 	Verb, Button, Command string
+	Basis                 string
 	Fields                map[string]string
 	// Confirm requires the migration's name. Later offers a start time.
 	Confirm, Later bool
@@ -51,11 +54,13 @@ func NewPlanPage(s status.Status, path string, notice *Notice, now time.Time) Pl
 	out := newPlanPage(s, path, s.Plan, notice, now)
 	out.PlanWord, out.PlanState, out.FirstApproval = s.State(), status.WaitName(s.State()), firstApproval(s, false)
 	out.Missing = "No plan is ready for approval."
-	c := commands(s)
-	if !c.CanAdvance {
+	c := s.Command(commands.Approve, "")
+	if !c.Possible {
+		out.Why = c.WhyNot
 		return out
 	}
-	form := Approval{Verb: "advance", Button: "Approve and start", Command: c.Advance, Confirm: s.Plan.Final(), Later: true}
+	form := Approval{Verb: "advance", Button: "Approve and start", Confirm: s.Plan.Final(), Later: true, Basis: c.Basis}
+	form.Command = cmdline.For(s.Name, "migrator advance --digest %v", shortDigest(s.Plan)).String()
 	switch {
 	case s.Approvals != nil && !s.Approvals.Pending():
 		form.Button, form.Later = "Give the first approval", false

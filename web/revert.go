@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
@@ -28,9 +29,9 @@ func RevertURL(name string, to cluster.Phase) string {
 func NewRevertPage(s status.Status, to cluster.Phase, p *status.Plan, why string, notice *Notice, now time.Time) PlanPage {
 	out := newPlanPage(s, "/back", p, notice, now)
 	out.Again += "&to=" + url.QueryEscape(string(to))
-	pausable, _ := pauseButton(s)
 	choice := &RevertChoice{To: to, Reverting: s.RunStatus == status.Reverting, Requested: s.RequestedRevert() != ""}
-	out.Revert, out.Why, choice.CanPause = choice, why, pausable && (choice.Reverting || s.YieldsToRevert())
+	pause := s.Command(commands.Pause, string(to))
+	out.Revert, out.Why, choice.CanPause = choice, why, pause.Suggested || pause.Possible && choice.Reverting
 	later := s.Revert.Possible || s.Revert.Unknown
 	if to == plan.FormerSoftware {
 		later = s.Revert.Software != ""
@@ -41,7 +42,7 @@ func NewRevertPage(s status.Status, to cluster.Phase, p *status.Plan, why string
 	switch {
 	case p != nil:
 		out.FirstApproval = firstApproval(s, true)
-		out.ask(Approval{Verb: "revert", Button: "Revert", Confirm: true, Fields: map[string]string{"to": string(to)},
+		out.ask(Approval{Verb: "revert", Button: "Revert", Confirm: true, Basis: p.Basis, Fields: map[string]string{"to": string(to)},
 			Command: cmdline.For(s.Name, "migrator revert --to %v --digest %v", to, shortDigest(p)).String()})
 	case s.RevertAwaitsStep():
 		out.Missing = "The revert plan appears here at the next safe point."

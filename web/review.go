@@ -11,6 +11,7 @@ import (
 // ReviewPage asks for one approval of a wave's plans.
 type ReviewPage struct {
 	Frame
+	Wave             int
 	Review           waves.Review
 	Heading, Command string
 	Outliers         int
@@ -27,7 +28,7 @@ func NewReviewPage(wave int, r waves.Review, denied map[string]string) ReviewPag
 		scope, command = fmt.Sprint("Wave ", wave), cmdline.New("migrator fleet approve --wave %v", wave)
 	}
 	out := ReviewPage{Frame: Frame{Title: scope + ": Review", Again: fmt.Sprint("/review?wave=", wave), RefreshSeconds: 5, Digest: r.Digest},
-		Review: r, Denied: denied, Heading: scope + ": " + counted(len(r.Members()), "plan") + " to review"}
+		Wave: wave, Review: r, Denied: denied, Heading: scope + ": " + counted(len(r.Members()), "plan") + " to review"}
 	for _, g := range r.Groups {
 		if out.Irreversible = out.Irreversible || g.Irreversible; g.Outlier {
 			out.Outliers += len(g.Clusters)
@@ -51,15 +52,4 @@ func NewReviewPage(wave int, r waves.Review, denied map[string]string) ReviewPag
 		out.Button = "Give the first approval"
 	}
 	return out
-}
-
-// ResultsPage answers a fleet command that not every cluster has accepted.
-type ResultsPage struct {
-	Frame
-	waves.Results
-}
-
-// NewResultsPage lists each cluster's answer.
-func NewResultsPage(r waves.Results) ResultsPage {
-	return ResultsPage{Frame{Title: "migrator: Results", Tone: "warning"}, r}
 }

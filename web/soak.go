@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
 	"migrator/internal/history/timeline"
@@ -29,7 +30,8 @@ const timelineRows = 30
 
 // NewTimelinePage builds the page from a status, its time series and its history.
 func NewTimelinePage(s status.Status, path string, c series.Curves, events []timeline.Event, shown TimeRange, now time.Time) TimelinePage {
-	p := TimelinePage{Still: newSubpage(s, path, nil, now), Range: shown, Canary: clients(s.Canary), SoakLine: soak(s.Soak), Soak: s.Soak, CanDrill: commands(s).CanDrill}
+	p := TimelinePage{Still: newSubpage(s, path, nil, now), Range: shown, Canary: clients(s.Canary), SoakLine: soak(s.Soak), Soak: s.Soak,
+		CanDrill: s.Command(commands.Drill, "").Possible}
 	c, spans := shown.apply(c, now), timeline.Spans(events)
 	p.Axis, p.Ranges = newAxis(c, spans, p.Again), rangeFilters(p.Again, shown, spans)
 	p.Again += shown.query()

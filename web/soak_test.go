@@ -145,7 +145,8 @@ func TestTimeline_GivesARollingRestartRoomBesideALongSoak(t *testing.T) {
 
 func TestChecksPage_OffersAComparisonOnlyDuringDualWrite(t *testing.T) {
 	for phase, want := range map[cluster.Phase]bool{cluster.Initial: false, cluster.Load: false, cluster.Hybrid: true, cluster.Finalize: false} {
-		page := renderPage(t, "checks-page", NewChecksPage(status.Status{Name: "payments", Phase: &phase}, "/checks", facts.Fact[facts.Preflight]{}, nil, now))
+		page := renderPage(t, "checks-page",
+			NewChecksPage(status.Status{Name: "payments", Phase: &phase}, "/checks", "", facts.Fact[facts.Preflight]{}, nil, now))
 		if strings.Contains(page, `id="compare"`) != want {
 			t.Errorf("in %s, want %t", phase, want)
 		}

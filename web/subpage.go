@@ -27,22 +27,6 @@ func newSubpage(s status.Status, path string, notice *Notice, now time.Time) Sti
 	return out
 }
 
-// Refused returns the notice for a failed form submission, with a plain summary before the details.
-func Refused(code, why string) *Notice {
-	title := "The request was rejected. Nothing was changed."
-	switch code {
-	case "stale-digest":
-		title = "The plan has changed. Review it again."
-	case "wrong-name", "confirm":
-		title = "The name does not match. Nothing was changed."
-	case "no-reason":
-		title = "A reason is required. Nothing was changed."
-	case "no-answer":
-		title = "The request timed out. Check the status before you try again."
-	}
-	return &Notice{Title: title, Text: why, Code: code}
-}
-
 // stale reports whether the status is too old to act on.
 func stale(s status.Status, now time.Time) bool {
 	return s.ObservedAt == nil || now.Sub(*s.ObservedAt) > staleAfter

@@ -37,7 +37,9 @@ type Page struct {
 
 // New parses the templates; an error means the program was built wrong.
 func New() (*Page, error) {
-	set, err := template.New("").Funcs(prefixFunc("")).Funcs(template.FuncMap{"icon": icon, "counted": counted, "join": strings.Join, "command": cmdline.Join, "explain": explainLines, "prose": prose, "capitalize": humanize.Capitalize, "diffLines": diffLines}).ParseFS(templates, "templates/*.html")
+	set, err := template.New("").Funcs(prefixFunc("")).Funcs(template.FuncMap{"icon": icon, "counted": counted, "join": strings.Join,
+		"command": cmdline.Join, "explain": explainLines, "prose": prose, "capitalize": humanize.Capitalize, "diffLines": diffLines}).
+		Funcs(template.FuncMap{"sentence": humanize.Sentence}).ParseFS(templates, "templates/*.html")
 	if err != nil {
 		return nil, fmt.Errorf("parse the dashboard templates: %w", err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -26,12 +27,19 @@ func ptr[T any](v T) *T { return &v }
 
 func before(d time.Duration) *time.Time { return ptr(now.Add(-d)) }
 
+func suggested(name commands.Name, label string) commands.Command {
+	return commands.Command{Name: name, Label: label, Possible: true, Suggested: true, Basis: "142"}
+}
+
 // asking is a migration in dual-write whose finalize waits for a person.
 func asking() status.Status {
 	return status.Status{
 		Name: "payments", ClusterID: ptr("A43RsOKe"), Phase: ptr(cluster.DualWrite), PhaseComplete: true, RunStatus: status.NeedsApproval,
 		Headline: "phase dual-write: the plan finalize is ready and needs approval", Next: "`migrator advance payments` shows the plan and prompts for approval",
 		Since: before(90 * time.Second), ETASeconds: ptr(30.0), Attempt: 1, Seq: 142, ObservedAt: before(2 * time.Second),
+		CommandTable: commands.Table{suggested(commands.Approve, "Review the plan"), {Name: commands.Drill, Possible: true, Basis: "142"},
+			{Name: commands.Override, On: "isr-full", Possible: true, Basis: "142-0a1b2c3d"},
+			suggested(commands.FleetApprove, ""), suggested(commands.FleetPause, ""), {Name: commands.Revert, Possible: true, Basis: "142"}},
 		Gates: []status.Gate{
 			{Name: "isr-full", Kind: "availability", Verdict: "fail", Evidence: "scratch-0 has 2 of 3 replicas in its ISR", ToDo: "wait for broker 3", Since: before(time.Minute),
 				Source: "Metadata", ObservedAt: before(2 * time.Second), Blocks: []string{"the plan finalize"}, Subjects: []string{"scratch-0"}},
@@ -56,6 +64,7 @@ func rolling() status.Status {
 	s := asking()
 	s.Phase, s.PhaseComplete, s.RunStatus, s.Headline = ptr(cluster.Load), false, status.Executing, "plan load: restart broker 1"
 	s.Soak, s.Drill = nil, nil
+	s.CommandTable = commands.Table{suggested(commands.Pause, "Pause at the next safe point")}
 	s.Plan.Name, s.Plan.Phase, s.Plan.Running = "load", cluster.Load, true
 	s.Story = status.Story{State: status.StoryWorking, Headline: "Restarting broker 1 (1 of 3).", ToDo: "nothing", Progress: &status.Progress{Of: 3, Unit: "brokers"}}
 	s.Plan.Steps[0].State, s.Plan.Steps[0].Opened = "running", before(4*time.Second)
@@ -76,7 +85,7 @@ func stuck() status.Status {
 	s.Problems = []status.Problem{{ID: status.StepBlocked, Nodes: []int32{1}, Headline: s.Story.Headline, Cause: s.Story.Why, Action: s.Story.ToDo, Diff: []string{"+key=<b>"}},
 		{ID: status.NodeDown, Severity: status.SeverityWarning, Headline: "Controller 3003 is down.", Action: "Check the quorum."}}
 	s.RunStatus, s.Blocked = status.Blocked, &status.Reason{What: "write-1: no space left", ToDo: "free the disk, then `migrator retry`", At: now}
-	s.ObservedAt = before(5 * time.Minute)
+	s.ObservedAt, s.CommandTable = before(5*time.Minute), append(s.CommandTable, suggested(commands.Retry, "Retry"))
 	s.Quorum = &quorum.Summary{Verdict: quorum.Degraded, Headline: "The quorum works without controller 3003.", Alive: 2, Needed: 2, Configured: 3, Weak: quorum.Layout{{Name: "rack <a>", Voters: 2}, {Name: "rack b", Voters: 1}}.Weak()}
 	s.Window = &status.Window{Begun: *before(40 * time.Second), Seconds: ptr(40.0), Open: true, Text: "No active controller for 40s"}
 	return s
@@ -120,16 +129,16 @@ func draw(t *testing.T, v View) string {
 
 func TestEachButtonShowsItsCommandLine(t *testing.T) {
 	for name, row := range map[string]struct {
-		run  status.RunStatus
-		line string
+		command commands.Name
+		line    string
 	}{
-		"pause":  {status.Executing, "migrator pause payments"},
-		"resume": {status.Paused, "migrator resume payments"},
-		"retry":  {status.Blocked, "migrator retry payments"},
+		"pause":  {commands.Pause, "migrator pause payments"},
+		"resume": {commands.Resume, "migrator resume payments"},
+		"retry":  {commands.Retry, "migrator retry payments"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := asking()
-			s.RunStatus = row.run
+			s.CommandTable = commands.Table{suggested(row.command, name)}
 			if page := draw(t, NewView(&s, Recent{}, nil, now)); !strings.Contains(page, "<code>"+row.line+"</code><button") {
 				t.Errorf("no button with %q", row.line)
 			}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/limit"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/server/client"
 )
@@ -37,7 +39,8 @@ scheduled. An irreversible plan, such as finalize, also requires the migration's
 typed at the prompt or passed as --confirm.
 
 A plan is scheduled if --at, a change window or another cluster keeps it from starting
-now. Its gates are evaluated again at the start, and a changed digest cancels the approval.`,
+now. Its gates are evaluated again at the start, and a changed digest cancels the approval.
+Approving a plan again never resumes it or moves its start.`,
 		Example: `  migrator advance
   migrator advance payments --digest 3f2a... --wait
   migrator advance payments --at 2027-01-09T22:00+01:00
@@ -51,7 +54,7 @@ now. Its gates are evaluated again at the start, and a changed digest cancels th
 	cmd.Flags().StringVar(&f.order.Digest, "digest", "", "digest of the plan that you reviewed")
 	cmd.Flags().StringVar(&f.order.Confirm, "confirm", "", "the migration's name, to confirm an irreversible plan")
 	cmd.Flags().StringVar(&f.at, "at", "", "start the plan at this `time`, such as 2027-01-09T22:00+01:00, or within an hour after it")
-	cmd.Flags().BoolVar(&f.wait, "wait", false, "wait until the migration needs an operator or is finished (exit 0), or is blocked (exit 3)")
+	cmd.Flags().BoolVar(&f.wait, "wait", false, waitUsage)
 	return cmd
 }
 
@@ -88,7 +91,7 @@ func reportApproval(cmd *cobra.Command, c *client.Client, name string, f advance
 	if err != nil {
 		return err
 	}
-	return errors.Join(sayResult(cmd, last, f.json), endOf(last))
+	return errors.Join(sayResult(cmd, last, f.json), endOfWait(last, last.Completed(f.order.Digest)))
 }
 
 // parseStart requires an offset, because the operator, the service and the windows may have three time zones.
@@ -122,12 +125,15 @@ func chooseDigest(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 	if err := presentPlan(cmd, name, s.Plan); err != nil {
 		return f.order, err
 	}
-	f.order.Digest = s.Plan.Digest
+	approval := s.Command(commands.Approve, "")
+	f.order.Digest, f.order.Basis = s.Plan.Digest, approval.Basis
 	switch {
 	case s.Plan.Running:
-		return f.order, &answered{code: exitWaiting, text: "this plan is already running: " + s.Headline}
+		return f.order, &answered{code: exitWaiting, text: "this plan is already approved: " + approval.WhyNot}
 	case !canPrompt(cmd):
 		return f.order, &answered{code: exitWaiting, text: fmt.Sprintf("not started: approve it with --digest %s%s", s.Plan.Digest, needsName(s))}
+	case !approval.Possible:
+		return f.order, &answered{code: exitRefused, text: "the plan cannot be approved now: " + approval.WhyNot}
 	}
 	confirm, err := ask(cmd, s)
 	f.order.Confirm = confirm
@@ -174,6 +180,12 @@ func askFor(cmd *cobra.Command, word, question string) error {
 
 // promptLine prompts for one line, which must be accepted.
 func promptLine(cmd *cobra.Command, question string, accepts func(line string) bool) error {
+	// What was typed while the command ran, such as a second Enter or a pasted line, answers no question.
+	if in, isFile := cmd.InOrStdin().(*os.File); isFile && isTerminal(in) {
+		if err := discardInput(int(in.Fd())); err != nil {
+			return fmt.Errorf("discard the input from before the prompt: %w", err)
+		}
+	}
 	out := newScreen(cmd.ErrOrStderr())
 	out.paragraph(plain, question)
 	fmt.Fprint(cmd.ErrOrStderr(), strings.TrimSuffix(out.take(), "\n")+" ")
@@ -220,7 +232,7 @@ func halfway(s status.Status, digest string) error {
 	return &answered{code: exitWaiting, text: "not started yet: " + s.Approvals.Text()}
 }
 
-// endOf: only a block is no success of waiting.
+// endOf returns the error for a blocked migration.
 func endOf(s status.Status) error {
 	if s.RunStatus != status.Blocked {
 		return nil

@@ -10,9 +10,11 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // answering is a service of one migration: it shows before until an approval
@@ -51,6 +53,7 @@ func offered(p cluster.Phase) status.Status {
 		Plan: &status.Plan{Phase: p, Digest: "d1",
 			Steps: []status.StepView{{State: "planned", Step: plan.Step{ID: "backup", Sentence: "save every znode"}}}}}
 	s.Story = status.Story{State: status.StoryYourTurn, Act: &status.Act{Verb: "advance"}}
+	s.CommandTable = commands.Table{{Name: commands.Approve, Possible: true, Basis: "7"}}
 	s.Summarize(s.Plan, time.Now())
 	return s
 }
@@ -60,6 +63,7 @@ func as(run status.RunStatus) status.Status {
 	s.RunStatus, s.Headline, s.Plan.Running = run, string(run), run == status.Executing
 	s.Story.State = map[status.RunStatus]status.StoryState{status.NeedsApproval: status.StoryYourTurn,
 		status.Executing: status.StoryWorking, status.Blocked: status.StoryStopped, status.Finished: status.StoryDone}[run]
+	s.RecentPlans = []record.PlanResult{{Digest: "d1", Completed: run == status.NeedsApproval || run == status.Finished}}
 	if run == status.Blocked {
 		s.Blocked = &status.Reason{What: "stop-1 failed", ToDo: "look at broker 1"}
 	}

@@ -1,15 +1,18 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/creack/pty"
+	"github.com/spf13/cobra"
 
 	"migrator/internal/kafka/cluster"
 )
@@ -48,9 +51,7 @@ func TestConfirm_ADigestAlonePromptsOrIsRejected(t *testing.T) {
 			root.SetOut(io.Discard)
 			root.SetErr(&stderr)
 			if tt.typed != "" {
-				tty := terminalWithInput(t, tt.typed+"\n")
-				root.SetIn(tty)
-				root.SetOut(tty)
+				atTerminal(t, root, tt.typed)
 			}
 			exit := 0
 			if err := root.ExecuteContext(t.Context()); err != nil {
@@ -63,15 +64,34 @@ func TestConfirm_ADigestAlonePromptsOrIsRejected(t *testing.T) {
 	}
 }
 
-func terminalWithInput(t *testing.T, typed string) io.ReadWriter {
+func openTerminal(t *testing.T) (keyboard, tty *os.File) {
 	t.Helper()
-	master, tty, err := pty.Open()
+	keyboard, tty, err := pty.Open()
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _, _ = master.Close(), tty.Close() })
-	if _, err := master.WriteString(typed); err != nil {
-		t.Fatal(err)
+	t.Cleanup(func() { _, _ = keyboard.Close(), tty.Close() })
+	return keyboard, tty
+}
+
+// typist answers each prompt that is written to it.
+type typist struct {
+	keyboard io.Writer
+	answer   string
+}
+
+func (p typist) Write(text []byte) (n int, err error) {
+	if bytes.HasSuffix(text, []byte(": ")) {
+		_, err = io.WriteString(p.keyboard, p.answer)
 	}
-	return tty
+	return len(text), err
+}
+
+// atTerminal runs a command at a terminal, at which an operator types an answer to each prompt.
+func atTerminal(t *testing.T, cmd *cobra.Command, answer string) {
+	t.Helper()
+	keyboard, tty := openTerminal(t)
+	cmd.SetIn(tty)
+	cmd.SetOut(tty)
+	cmd.SetErr(io.MultiWriter(cmd.ErrOrStderr(), typist{keyboard, answer + "\n"}))
 }

@@ -17,8 +17,6 @@ import (
 	"time"
 
 	"golang.org/x/net/html"
-
-	"migrator/internal/engine/status/waves"
 )
 
 var (
@@ -27,7 +25,7 @@ var (
 	submitButton  = regexp.MustCompile(`<button.*?</button>`)
 	inertButton   = regexp.MustCompile(`<button[^>]*( type="button"| disabled)[^>]*>.*?</button>`)
 	pageLink      = regexp.MustCompile(`<a [^>]*href="(/[^"#]*)`)
-	refusalNotice = regexp.MustCompile(`(?s)<section class="notice".*`)
+	refusalNotice = regexp.MustCompile(`(?s)<section id="rejected".*`)
 	longPage      = regexp.MustCompile(`^/(manual|report|journal|api)`) // costly, and without forms of their own
 	templateToken = regexp.MustCompile(`{{(\w*).*?}}|[^{]+|{`)
 )
@@ -76,12 +74,18 @@ func templateButtons(t *testing.T, dir string) (out []templateButton) {
 	return out
 }
 
-// identify returns the name of the template's button that has rendered a submission.
+// bannerForm finds the ID of a form in the banner, all of which have one template.
+var bannerForm = regexp.MustCompile(`^<form id="(withdraw|skip|resume|retry|pause)(?:-[a-z-]+)?" method="post" action="/api/v1/migrations/`)
+
+// identify returns the name of the template's button that has rendered a submission, and the banner's command after a #.
 func (w *workplace) identify(buttons []templateButton, rendered string) string {
 	w.t.Helper()
 	i := slices.IndexFunc(buttons, func(b templateButton) bool { return b.pattern.MatchString(rendered) })
 	if i < 0 {
 		w.t.Fatalf("no template has %s", rendered)
+	}
+	if id := bannerForm.FindStringSubmatch(rendered); id != nil {
+		return buttons[i].name + "#" + id[1]
 	}
 	return buttons[i].name
 }
@@ -158,7 +162,9 @@ func (w *workplace) forms(buttons []templateButton) (out []control) {
 					continue
 				}
 				seen[name] = true
-				c := control{name: name, covers: []string{name}, scope: w.scopeOf(u.Path, rendered), use: func(w *workplace) { w.press(address, buttons, name, false) }}
+				definition, _, _ := strings.Cut(name, "#")
+				c := control{name: name, covers: []string{definition}, scope: w.scopeOf(u.Path, rendered),
+					use: func(w *workplace) { w.press(address, buttons, name, false) }}
 				if out = append(out, c); strings.Contains(form[0], `name="at"`) {
 					c.name, c.use = name+" with a start time", func(w *workplace) { w.press(address, buttons, name, true) }
 					out = append(out, c)
@@ -291,7 +297,9 @@ func (w *workplace) wave(values url.Values) map[string][]string {
 		if values.Has("wave") && (values.Get("wave") == "1") != (len(s.After) == 0) { // the situations have two waves
 			continue
 		}
-		for verb, applies := range map[string]bool{"advance": values.Has("digest." + name), "pause": s.Pause == nil, "resume": s.Pause != nil, "withdraw": waves.Withdrawable(s)} {
+		firstApproval := s.Approvals.Pending() && !s.Approvals.Revert
+		for verb, applies := range map[string]bool{"advance": values.Has("digest." + name), "pause": s.Pause == nil, "resume": s.Pause != nil,
+			"withdraw": s.Scheduled != nil || s.Uncommitted || firstApproval} {
 			if applies {
 				out[verb] = append(out[verb], name)
 			}

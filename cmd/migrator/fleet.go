@@ -151,8 +151,6 @@ func sendToFleet(cmd *cobra.Command, c *client.Client, verb string, command clie
 	switch {
 	case asJSON:
 		err = printJSON(cmd.OutOrStdout(), results)
-	case len(results.Clusters) == 0 && verb == "withdraw":
-		err = printText(cmd.OutOrStdout(), "No approved plan is waiting. To hold running plans, run `migrator fleet pause`.\n")
 	case len(results.Clusters) == 0:
 		err = printText(cmd.OutOrStdout(), "There is no cluster to "+verb+".\n")
 	default:

@@ -93,7 +93,7 @@ func (a waveApproval) selected(review waves.Review) (plans []waves.Approval, unc
 			if known = append(known, m.Name); slices.Contains(a.except, m.Name) {
 				continue
 			}
-			approval := waves.Approval{Name: m.Name, Digest: m.Digest}
+			approval := waves.Approval{Name: m.Name, Digest: m.Digest, Basis: m.Basis}
 			if g.Irreversible {
 				if approval.Confirm = m.Name; !slices.Contains(a.confirm, m.Name) {
 					unconfirmed = append(unconfirmed, m.Name)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os/signal"
-	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -23,10 +22,15 @@ import (
 // quietFor keeps a headline whose evidence changes each round from scrolling.
 const quietFor = 5 * time.Second
 
-// follow shows progress on stderr until a person is needed, or it is finished
-// or blocked.
+// follow shows progress on stderr until the migration needs an operator, becomes critical or is finished.
 func follow(cmd *cobra.Command, c *client.Client, name string) (status.Status, error) {
-	last, err := watch(cmd, c, name, cmd.ErrOrStderr(), status.NeedsApproval, status.Finished, status.Blocked, status.Paused)
+	knownOutage := true // a plan that was approved during an outage may be its remedy
+	rests := func(s status.Status) bool {
+		knownOutage = knownOutage && s.Critical()
+		newOutage := s.Critical() && !knownOutage
+		return s.NeedsOperator() || newOutage || isFinished(s)
+	}
+	last, err := watch(cmd, c, name, cmd.ErrOrStderr(), rests)
 	if errors.Is(err, context.Canceled) {
 		return last, &answered{code: exitFailed, text: "stopped watching, but the plan continues in the service.\n" +
 			"  Pause it:     " + cmdline.For(name, "migrator pause").String() + "\n" +
@@ -35,9 +39,12 @@ func follow(cmd *cobra.Command, c *client.Client, name string) (status.Status, e
 	return last, err
 }
 
-// watch shows a migration until it reaches one of the given states, or until Ctrl-C. A terminal gets
+func isFinished(s status.Status) bool { return s.RunStatus == status.Finished }
+
+// watch shows a migration until it is done, or until Ctrl-C. A terminal gets
 // a live view, and anything else gets one line for each change.
-func watch(cmd *cobra.Command, c *client.Client, name string, out io.Writer, until ...status.RunStatus) (last status.Status, err error) {
+func watch(cmd *cobra.Command, c *client.Client, name string, out io.Writer, done func(status.Status) bool,
+) (last status.Status, err error) {
 	ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	var p progress
@@ -55,7 +62,7 @@ func watch(cmd *cobra.Command, c *client.Client, name string, out io.Writer, unt
 	err = c.Watch(ctx, name, func(s status.Status) bool {
 		last = s
 		show(s)
-		return broken != nil || slices.Contains(until, s.RunStatus)
+		return broken != nil || done(s)
 	}, reachable)
 	return last, errors.Join(err, broken)
 }

@@ -51,7 +51,7 @@ func reviewAndRun(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 	err := send(cmd.Context(), name, f.order)
 	if r := new(client.Refusal); errors.As(err, &r) && r.Code == "no-digest" && r.Plan != nil {
 		if err = reviewPlan(cmd, name, r, f.json); err == nil {
-			f.order.Digest = r.Plan.Digest
+			f.order.Digest, f.order.Basis = r.Plan.Digest, r.Plan.Basis
 			err = send(cmd.Context(), name, f.order)
 		}
 	}

@@ -17,7 +17,7 @@ func newRevertCommand() *cobra.Command {
 		Use:   "revert [NAME] --to load|initial|software",
 		Short: "roll back a migration or an upgrade that is not finalized",
 		Long: `revert shows the rollback plan for the current state of the cluster, and starts it when you
-provide its digest and the migration's name. It also clears a pause or a block.
+provide its digest and the migration's name. A new revert also ends a pause or a block.
 
 --to load returns KRaft brokers to migration mode; dual write continues. --to initial
 stops the controllers and restores every broker's original properties file, byte for byte.
@@ -42,7 +42,7 @@ until you approve a revert or run "migrator resume". To preview a revert without
 	cmd.Flags().StringVar(&f.order.To, "to", "", "load, initial or software")
 	cmd.Flags().StringVar(&f.order.Digest, "digest", "", "digest of the plan that you reviewed")
 	cmd.Flags().StringVar(&f.order.Confirm, "confirm", "", "the migration's name, to confirm the revert")
-	cmd.Flags().BoolVar(&f.wait, "wait", false, "wait until the migration needs an operator (exit 0) or is blocked (exit 3)")
+	cmd.Flags().BoolVar(&f.wait, "wait", false, waitUsage)
 	return cmd
 }
 
@@ -79,7 +79,7 @@ func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refus
 	if err := askFor(cmd, name, "This is a revert. Type the migration's name to start it: "); err != nil {
 		return f.order, err
 	}
-	f.order.Digest, f.order.Confirm = r.Plan.Digest, name
+	f.order.Digest, f.order.Basis, f.order.Confirm = r.Plan.Digest, r.Plan.Basis, name
 	return f.order, nil
 }
 

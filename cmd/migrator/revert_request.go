@@ -52,7 +52,7 @@ func revertAtSafePoint(cmd *cobra.Command, c *client.Client) func(context.Contex
 			if r, refused := errors.AsType[*client.Refusal](err); !refused || !r.Paused || r.Code != "in-the-middle" {
 				return err
 			}
-			if first {
+			if order.Basis = ""; first { // the pause is its own decision, and the loop looks for those of others
 				fmt.Fprintln(cmd.ErrOrStderr(), "Waiting for the next safe point. "+pausedForRevert(name))
 			}
 			if err := sleep.For(ctx, safePointInterval); err != nil {

@@ -54,9 +54,7 @@ func TestRevert_DuringARestart(t *testing.T) {
 			root.SetOut(io.Discard)
 			root.SetErr(io.Discard)
 			if tt.typed != "" {
-				tty := terminalWithInput(t, tt.typed+"\n")
-				root.SetIn(tty)
-				root.SetOut(tty)
+				atTerminal(t, root, tt.typed)
 			}
 			exit := 0
 			if err := root.ExecuteContext(t.Context()); err != nil {

@@ -57,11 +57,12 @@ func atPrompt(t *testing.T, p *status.Plan) (screens []string) {
 		t.Fatal(err)
 	}
 	shown := make(chan []byte)
+	keyboard, input := openTerminal(t)
 	go func() {
-		all, _ := io.ReadAll(master) // it ends with an error when the terminal is closed
+		all, _ := io.ReadAll(io.TeeReader(master, typist{keyboard, "\n"})) // it ends with an error when the terminal is closed
 		shown <- all
 	}()
-	cmd, input := newAdvanceCommand(), terminalWithInput(t, strings.Repeat("\n", 10))
+	cmd := newAdvanceCommand()
 	cmd.SetIn(input)
 	cmd.SetOut(tty)
 	cmd.SetErr(tty)

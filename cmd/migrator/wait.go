@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,12 +23,15 @@ func newWaitCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "wait [NAME] [--for STATE,...] [--timeout D]",
 		Short: "wait until a migration needs an operator, is blocked, is critical or is finished",
-		Long: `wait returns as soon as the migration is in one of the named states, prints its status
-and exits 0. The states are observing, needs-approval, approval-pending (a first approval
-needs its second), action-required, running, waiting, paused, blocked and finished.
+		Long: `wait returns when the migration needs an operator or is finished, and prints its status. It
+exits 0 if the last plan has completed, and otherwise 4.
 
-It exits 3 as soon as the severity is critical, whatever it was waiting for, and 1 when
-the timeout expires.`,
+With --for, it waits through approvals and pauses for one of the named states, and exits 0
+there. The states are observing, needs-approval, approval-pending (a first approval needs its
+second), action-required, running, waiting, paused, blocked and finished.
+
+It exits 3 as soon as the severity is critical, or the migration is blocked and --for does not
+name that state. It exits 1 when the timeout expires.`,
 		Example: "  migrator migration wait payments\n  migrator migration wait payments --for finished --timeout 2h",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
@@ -49,7 +53,9 @@ the timeout expires.`,
 			}
 			isDone := func(s status.Status) bool {
 				last = s
-				return s.InState(states) || s.Critical() && !ignoreCritical
+				endsByDefault := len(states) == 0 && (s.NeedsOperator() || isFinished(s))
+				halted := s.RunStatus == status.Blocked || s.Critical() && !ignoreCritical
+				return s.InState(states) || endsByDefault || halted
 			}
 			if !isDone(last) {
 				err = c.Watch(ctx, name, isDone, connectionNotice(cmd))
@@ -57,20 +63,42 @@ the timeout expires.`,
 			if printErr := printStories(cmd.OutOrStdout(), []status.Status{last}, time.Now()); printErr != nil {
 				return printErr
 			}
-			switch {
+			switch awaited := cmp.Or(strings.Join(states, " or "), "finished, and needs no operator"); {
 			case errors.Is(err, context.DeadlineExceeded):
-				return &answered{code: exitFailed, text: fmt.Sprintf("timed out after %s: the migration is not %s", timeout, strings.Join(states, " or "))}
+				return &answered{code: exitFailed, text: fmt.Sprintf("timed out after %s: the migration is not %s", timeout, awaited)}
 			case errors.Is(err, context.Canceled):
 				return &answered{code: exitFailed, text: "interrupted"}
-			case err == nil && last.Critical() && !ignoreCritical:
-				return &answered{code: exitRefused}
+			case err != nil:
+				return err
 			}
-			return err
+			if ignoreCritical {
+				last.Severity = status.SeverityNone
+			}
+			if last.InState(states) && !last.Critical() {
+				return nil
+			}
+			return endOfWait(last, last.LastPlanCompleted() || isFinished(last))
 		}),
 	}
 	serverFlag(cmd)
-	cmd.Flags().StringSliceVar(&states, "for", status.DefaultWaitStates(), "states to wait for")
+	cmd.Flags().StringSliceVar(&states, "for", nil, "states to wait for")
 	cmd.Flags().BoolVar(&ignoreCritical, "ignore-critical", false, "keep waiting while the severity is critical")
 	cmd.Flags().DurationVar(&timeout, "timeout", 0, "maximum time to wait; 0 waits indefinitely")
 	return cmd
+}
+
+const waitUsage = "follow the plan; exit 0 if it has completed, 3 if the migration is blocked or critical, and 4 if it needs an operator"
+
+// endOfWait is the result of a wait that has ended at this status.
+func endOfWait(s status.Status, completed bool) error {
+	switch {
+	case s.RunStatus == status.Blocked:
+		return endOf(s)
+	case s.Critical():
+		return &answered{code: exitRefused, text: "the severity is critical. " + s.Armed}
+	case !completed:
+		return &answered{code: exitWaiting, text: "no plan has completed, and the migration needs an operator. " + s.Armed}
+	default:
+		return nil
+	}
 }

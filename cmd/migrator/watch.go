@@ -6,7 +6,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/engine/status"
 	"migrator/internal/server/client"
 )
 
@@ -26,7 +25,7 @@ func watchUntilFinished(cmd *cobra.Command, c *client.Client, name string) error
 	if _, err := c.Status(cmd.Context(), name); err != nil {
 		return err // at once: only a service that was there is waited for
 	}
-	_, err := watch(cmd, c, name, cmd.OutOrStdout(), status.Finished)
+	_, err := watch(cmd, c, name, cmd.OutOrStdout(), isFinished)
 	if errors.Is(err, context.Canceled) {
 		return nil // Ctrl-C ends watching; that is no failure
 	}

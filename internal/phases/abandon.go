@@ -1,11 +1,13 @@
 package phases
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -21,7 +23,7 @@ func WhyNotAbandon(s record.State, snap facts.Snapshot) string {
 		if len(s.StoppedByUs())+len(s.Starts()) > 0 && s.Blocked == nil || slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return s.Run.Actions[a.ID].AwaitsOutcome() }) {
 			return "its step is in progress"
 		}
-		return ""
+		return wouldStayDown(s, step, snap)
 	}
 	// What is left of an upgrade plan follows from the facts. Half a migration needs a revert.
 	p := s.Run.Plan
@@ -38,6 +40,19 @@ func WhyNotAbandon(s record.State, snap facts.Snapshot) string {
 		case st.Begun.IsZero(), st.Status == record.NotBegun, a.Kind.Harmless():
 		case !st.HasFailed() || !provenUndone(a, snap, st.Ended):
 			return "the action " + a.ID + " has changed the cluster, or may have"
+		}
+	}
+	return ""
+}
+
+// wouldStayDown names a node that the running restart or restoration has left down. An emptied broker needs
+// the plan node-replace, and the other plans that suspend a step are offered again.
+func wouldStayDown(s record.State, step plan.Step, snap facts.Snapshot) string {
+	for _, id := range s.Left(step.Batch) {
+		emptied, _ := gates.Emptied(snap, id)
+		if s.Restarting() && gates.Down(snap, id) && !emptied {
+			return fmt.Sprintf("node %d is down: fix the cause and retry, or start it yourself. "+
+				"If a broker will not return, declare it lost", id)
 		}
 	}
 	return ""

@@ -68,8 +68,10 @@ func Paused(s record.State) bool {
 	if !s.Paused || s.Run == nil {
 		return s.Paused
 	}
-	_, open := s.OpenStep()
-	return s.Section() == plan.NoSection && !s.Runs(plan.CleanupRole) && (!open || AwaitsAdmission(s))
+	step, open := s.OpenStep()
+	onlyObserves := step.Kind == plan.SoakEnd || step.Kind == plan.Watch // for hours or days, also during a pause
+	idle := !open || onlyObserves || AwaitsAdmission(s)
+	return s.Section() == plan.NoSection && !s.Runs(plan.CleanupRole) && idle
 }
 
 // RestsBeforeTakeover reports that load may have created its placeholder topic, and is not advancing.

@@ -11,11 +11,13 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
 )
 
@@ -25,6 +27,16 @@ type Restoration struct {
 	WhyNot string
 	// Allowed is false with roll.on_exit: block.
 	Allowed bool
+}
+
+// BuildRestoration makes the plan that undoes the open step's changes.
+func BuildRestoration(m config.Migration, s record.State, in Situation, stored planner.Contents) (planner.Built, error) {
+	ids, err := ToRestore(s, in)
+	if err != nil {
+		return planner.Built{}, err
+	}
+	inputs := planner.Inputs{Migration: m, Snapshot: in.Snapshot, ClusterID: s.ClusterID, Took: s.TookSeconds()}
+	return planner.BuildRestore(inputs, s, ids, stored)
 }
 
 // ToRestore returns the changed nodes of the open step that a restoration applies to: those that have not

@@ -50,6 +50,8 @@ func whyNot(in Situation, key string, evidence func(gates.Judged) string) string
 		return strings.Join(out[:3], "; ") + fmt.Sprintf("; and %d more", len(out)-3)
 	case len(out) > 0:
 		return strings.Join(out, "; ")
+	case judged && set.Passed():
+		return "all gates pass"
 	case judged && set.Passing:
 		return fmt.Sprintf("all gates pass, in %d of %d required polls", set.Good, max(set.Need, 1))
 	default:

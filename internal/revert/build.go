@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
@@ -31,16 +30,12 @@ type Inputs struct {
 // Build makes the plan of a way back. The facts choose which of its steps are
 // needed; the original files come back byte for byte from what was kept.
 func Build(in Inputs) (planner.Built, Choice, error) {
-	inv, to := in.Migration.Inventory(), in.Plan.To
-	if in.State.Run != nil {
-		in.Snapshot = seenSince(in.Snapshot, inv.Brokers, in.State.Run.LastEffect)
-	}
-	if in.Plan.Journey {
-		return software(in)
-	}
-	choice := Choose(in.Snapshot, inv, to, in.State)
+	choice, to := ChooseFor(in), in.Plan.To
 	if choice.Refused != "" {
-		return planner.Built{}, choice, fmt.Errorf("revert to %s: %s", to, choice.Refused)
+		return planner.Built{}, choice, fmt.Errorf("revert to %s: %s", choice.To, choice.Refused)
+	}
+	if in.Snapshot = in.settled(); in.Plan.Journey {
+		return software(in, choice)
 	}
 	b := planner.Builder{In: in.Inputs, Contents: map[string][]byte{}, Back: true}
 	back := backBuilder{Builder: &b, in: in, choice: choice, written: map[int32]string{}, reducedTo: map[int32]string{}}
@@ -58,13 +53,25 @@ func Build(in Inputs) (planner.Built, Choice, error) {
 	return planner.Built{Plan: sealed, Contents: b.Contents}, choice, err
 }
 
-// seenSince takes from the facts how brokers ran before the last action of the plan that
-// is turned back: a broker that it had just restarted would keep its new mode.
-func seenSince(s facts.Snapshot, brokers []cluster.Node, effect time.Time) facts.Snapshot {
+// ChooseFor returns the choice from which Build makes its plan.
+func ChooseFor(in Inputs) Choice {
+	if in.Snapshot = in.settled(); in.Plan.Journey {
+		return routeToSoftware(in)
+	}
+	return Choose(in.Snapshot, in.Migration.Inventory(), in.Plan.To, in.State)
+}
+
+// settled leaves out how brokers ran before the last action of the running plan. A broker that it
+// has just restarted would otherwise keep its new mode.
+func (in Inputs) settled() facts.Snapshot {
+	s := in.Snapshot
+	if in.State.Run == nil {
+		return s
+	}
 	s.API = maps.Clone(s.API)
-	for _, n := range brokers {
+	for _, n := range in.Migration.Inventory().Brokers {
 		if f, ok := s.API[n.ID]; ok {
-			s.API[n.ID] = f.Fresh(effect)
+			s.API[n.ID] = f.Fresh(in.State.Run.LastEffect)
 		}
 	}
 	return s

@@ -26,20 +26,26 @@ func ChooseSoftware(c upgrade.Cluster) Choice {
 	return choice
 }
 
-// software builds the plan that reinstalls the previous Kafka version.
-func software(in Inputs) (planner.Built, Choice, error) {
+// routeToSoftware also needs the version of each node.
+func routeToSoftware(in Inputs) Choice {
 	c := upgrade.Cluster{Migration: in.Migration, State: in.State, Snapshot: in.Snapshot}
 	choice := ChooseSoftware(c)
 	if choice.Refused != "" {
-		return planner.Built{}, choice, fmt.Errorf("revert to the previous Kafka version: %s", choice.Refused)
+		return choice
 	}
 	for _, n := range c.Rolled(in.Plan.Installs) {
 		running, known := in.Snapshot.Running[n.ID].Get()
-		if !in.State.Nodes[n.ID].Installed && !in.Snapshot.API[n.ID].Known() && (running || !known) {
-			choice.Unknown = true
-			return planner.Built{}, choice, fmt.Errorf("revert to the previous Kafka version: the version of %s is unknown: %s", n.Name(), in.Snapshot.API[n.ID].Cause())
+		mayRun := running || !known
+		if !in.State.Nodes[n.ID].Installed && !in.Snapshot.API[n.ID].Known() && mayRun {
+			choice.Refused, choice.Unknown = fmt.Sprintf("the version of %s is unknown: %s", n.Name(), in.Snapshot.API[n.ID].Cause()), true
+			break
 		}
 	}
+	return choice
+}
+
+// software builds the plan that reinstalls the previous Kafka version.
+func software(in Inputs, choice Choice) (planner.Built, Choice, error) {
 	b := backBuilder{Builder: &planner.Builder{In: in.Inputs, Contents: map[string][]byte{}, Back: true}, in: in}
 	for _, s := range in.Plan.Steps {
 		step := b.Step

@@ -12,7 +12,7 @@ import (
 var pure = []string{"base/calendar", "base/cmdline", "base/humanize", "base/lists", "base/sanitize", "base/shellquote", "base/slashpath", "base/textfile", "kafka/cluster", "kafka/configdef", "kafka/facts", "kafka/jaas", "kafka/kraftlog", "kafka/monitoring", "kafka/release", "kafka/traffic", "kafka/zksync",
 	"configgen", "config/yamlhint", "phases", "phases/catalog", "phases/changes", "phases/diffgroup", "phases/digests", "phases/gates", "phases/handover", "phases/plan", "phases/planner", "phases/record", "phases/restartorder",
 	"phases/runbook", "phases/schedule", "phases/upgrade", "revert", "quorum",
-	"recovery", "history/series", "history/timeline", "engine/status", "engine/status/waves",
+	"recovery", "history/series", "history/timeline", "engine/commands", "engine/status", "engine/status/waves",
 	"preflight/draft", "preflight/findings", "preflight/privileges"}
 
 const module = "migrator/"
@@ -123,7 +123,8 @@ func owners() []owner {
 		{"golang.org/x/term", []string{"cmd/migrator"}, "only commands talk to a terminal"},
 		{"charm.land/bubbletea", []string{"cmd/migrator/live.go"}, "only the live view redraws a terminal"},
 		{"github.com/charmbracelet/x/ansi", []string{"cmd/migrator"}, "only commands talk to a terminal"},
-		{"golang.org/x/sys", []string{"internal/remote/attributes.go"}, "a replaced file keeps its extended attributes"},
+		{"golang.org/x/sys", []string{"internal/remote/attributes.go", "cmd/migrator/typeahead_linux.go", "cmd/migrator/typeahead_darwin.go"},
+			"a replaced file keeps its extended attributes, and a prompt discards earlier input"},
 	}
 }
 

@@ -64,8 +64,8 @@ func TestOverrides_EndBeforeARevertThatABrokerMisses(t *testing.T) {
 		op.showsGate(gate, "fail", "")
 		before := len(op.status().Overrides)
 		err := op.client.Advance(t.Context(), op.name, client.Command{Accept: gate, Reason: "one restart", Digest: "wrong"})
-		if refusal, refused := errors.AsType[*client.Refusal](err); !refused || refusal.Exit != 3 || len(op.status().Overrides) != before {
-			t.Fatalf("a wrong digest returned %v, with the overrides %+v", err, op.status().Overrides)
+		if refusal, refused := errors.AsType[*client.Refusal](err); !refused || refusal.Exit != 2 || len(op.status().Overrides) != before {
+			t.Fatalf("an override with a digest returned %v, with the overrides %+v", err, op.status().Overrides)
 		}
 		op.must("gate", "override", op.name, "--gate", gate, "--reason", "one restart")
 	}

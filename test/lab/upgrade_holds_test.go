@@ -14,6 +14,7 @@ import (
 
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kafkaadmin"
@@ -165,7 +166,7 @@ func TestUpgradeHolds_EachHasAWayOn(t *testing.T) {
 		t.Errorf("the conditions are %+v", conditions)
 	}
 	tr.must("migration", "skip", tr.name, "--plan", catalog.Features)
-	tr.drive(time.Minute, func(s status.Status) bool { return s.Skippable() == catalog.DynamicQuorum })
+	tr.drive(time.Minute, func(s status.Status) bool { return s.Command(commands.Skip, catalog.DynamicQuorum).Possible })
 	tr.must("migration", "skip", tr.name, "--plan", catalog.DynamicQuorum)
 	if s := tr.drive(5*time.Minute, finished); s.Revert.Software != lab.DefaultVersion {
 		t.Errorf("a feature was raised: %+v", s.Revert)

@@ -14,7 +14,8 @@
 
   const words = (s) => s < 120 ? s + " s" : s < 7200 ? Math.floor(s / 60) + " min" : s < 864000 ? Math.floor(s / 3600) + " h" : Math.floor(s / 86400) + " days";
   const setText = (element, text) => { if (element.textContent !== text) element.textContent = text; };
-  const typing = () => [...main.querySelectorAll("input:not([type=hidden])")].some((field) => field.value !== field.defaultValue || field.validity.badInput || field.checked !== field.defaultChecked);
+  const edited = (field) => field.value !== field.defaultValue || field.validity.badInput || field.checked !== field.defaultChecked;
+  const typing = () => [...main.querySelectorAll("input:not([type=hidden])")].some((field) => "kept" in field.dataset || edited(field));
   const selecting = () => !getSelection().isCollapsed && getSelection().rangeCount > 0 && getSelection().getRangeAt(0).intersectsNode(main);
 
   function reasonToHold(fresh) {
@@ -105,6 +106,8 @@
     heldBecause = paused ? "Updates paused" : "";
     asked = 0;
   });
+  // A page that answers a form gets its own address, so that reloading it does not send the command again.
+  if (byId("rejected") || byId("results")) history.replaceState(null, "", byId("changed").querySelector("a").href);
   setInterval(tick, 250);
 })();
 
@@ -118,6 +121,5 @@ document.addEventListener("click", (event) => {
 document.addEventListener("input", ({ target }) => {
   const button = target.name === "at" && target.form.querySelector("[data-later]");
   if (!button) return;
-  button.dataset.now ??= button.textContent;
   button.textContent = target.value ? button.dataset.later : button.dataset.now;
 });

@@ -3,9 +3,7 @@ package orchestrate
 import (
 	"strings"
 
-	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
-	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
 )
@@ -13,12 +11,6 @@ import (
 // abandon ends the running plan at a step that has changed nothing. What is left of it is
 // offered again, unless the request skips it.
 func (c *commander) abandon(r request) error {
-	if err := c.requireApprover(r, true); err != nil {
-		return err
-	}
-	if why := phases.WhyNotAbandon(c.rec.state, c.eval.Snapshot); why != "" {
-		return refuse("not-abandonable", 3, "the plan cannot be abandoned: %s", why)
-	}
 	return c.run.cancelPlan(r.Command, strings.TrimSuffix("abandoned by an operator: "+r.Reason, ": "))
 }
 
@@ -61,9 +53,11 @@ func (x *runner) finishCancellation() {
 	}
 }
 
-// skipsRunning reports whether a request skips the optional plan that is running.
-func (c *commander) skipsRunning(r request) bool {
+// skip ends an optional plan if it is running, and records that it is not offered again.
+func (c *commander) skip(r request) error {
+	if c.rec.state.Run != nil {
+		return c.abandon(r)
+	}
 	row, _ := catalog.Named(r.Skip)
-	run := c.rec.state.Run
-	return r.Verb == Advance && row.Optional && run != nil && run.Plan.Called() == row.Name && !run.Plan.Is(plan.CleanupRole)
+	return c.note(r, record.KindSkipped, record.Body{Plan: &record.PlanRef{Of: row.Name, Phase: row.To}})
 }

@@ -18,7 +18,8 @@ func (c *commander) requireApprover(r request, restricted bool) error {
 	case r.Role == "" || r.Role == config.Approver:
 		return nil
 	}
-	return refuse("role", 3, "%s has the role %s, but only an approver can approve an irreversible plan or a revert", r.Actor, r.Role)
+	return refuse("role", 3, "%s has the role %s, but only an approver can approve an irreversible plan or a revert, "+
+		"or end a plan or a first approval", r.Actor, r.Role)
 }
 
 // recordFirstApproval journals the first of two approvals. It returns false if the plan may start:
@@ -26,6 +27,9 @@ func (c *commander) requireApprover(r request, restricted bool) error {
 func (c *commander) recordFirstApproval(r request, p plan.Plan) (bool, error) {
 	if c.cfg.Approvals < 2 {
 		return false, nil
+	}
+	if !r.At.IsZero() && c.rec.firstApproval(p, r.Command) == nil { // the time would be lost
+		return true, refuse("usage", 2, "this plan needs two approvals, and the second approver chooses the start time: omit it").of("at")
 	}
 	first := c.rec.state.Agreed
 	if first != nil && first.Digest == p.Digest {

@@ -5,12 +5,11 @@ import (
 	"maps"
 	"slices"
 
-	"migrator/internal/base/cmdline"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/digests"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
 	"migrator/internal/revert"
@@ -27,33 +26,14 @@ func (e *evaluator) keptRead() bool {
 	return !slices.ContainsFunc(e.rec.inv.Brokers, func(n cluster.Node) bool { return e.Snapshot.Kept[n.ID].Begun().IsZero() })
 }
 
-// startRevert builds the way back from the present snapshot and, when its
-// digest was named, starts it in place of whatever plan runs. again: it is
-// refused while a fact is not known that the next look may bring.
-func (c *commander) startRevert(r request) (err error, again bool) {
-	built, choice, err := c.eval.buildRevert(r.To)
-	switch _, electing := c.run.longElection(); {
-	case c.awaitsSafePoint(choice.Unknown):
-		return refuse("in-the-middle", 3, "the revert is offered at the next safe point, after the current step: review it then with %s", cmdline.For(c.cfg.Name, "migrator revert --to %v", r.To).Code()), false
-	case electing:
-		return refuse("in-the-middle", 3, "a leader election is running: interrupt it with %s, and repeat the command", cmdline.For(c.cfg.Name, "migrator pause").Code()), false
-	case len(c.run.busy) > 0 || len(c.rec.state.StoppedByUs()) > 0 && c.rec.state.Blocked == nil:
-		return refuse("in-the-middle", 3, "nodes of the current step are restarting (%s): run %s to hold the plan, and repeat the command when they are back", c.run.decision.Why, cmdline.For(c.cfg.Name, "migrator pause").Code()), choice.Unknown
-	case c.rec.state.Section() == plan.HandoverSection && c.rec.state.Blocked == nil:
-		return refuse("in-the-middle", 3, "the running revert is returning the controller role to a broker (%s): repeat the command after its step follow", c.run.decision.Why), false
-	case c.rec.state.Removing():
-		return refuse("in-the-middle", 3, "broker %d is being removed: repeat the command when that plan has ended, or after %s", c.rec.state.Member().Node, cmdline.For(c.cfg.Name, "migrator migration abandon").Code()), false
-	case err != nil:
-		return refuse("no-way-back", 3, "rejected: %v", err), choice.Unknown
-	default:
-		return c.turnBack(r, built, choice), false
+// startRevert answers with the plan of the revert. If its digest was named, it starts in place of the running plan.
+func (c *commander) startRevert(r request) error {
+	if !c.eval.keptRead() {
+		return refuse("no-way-back", 3, "timed out while reading the backups of the brokers' properties files")
 	}
-}
-
-// turnBack answers with the plan to read, or starts it when its digest was named.
-func (c *commander) turnBack(r request, built planner.Built, choice revert.Choice) error {
-	if len(built.Plan.Steps) == 0 {
-		return refuse("nothing-to-do", 3, "a revert to %s has nothing to do: %s", r.To, choice.Why)
+	built, choice, err := c.eval.buildRevert(r.To)
+	if err != nil {
+		return refuse("no-way-back", 3, "%v", err)
 	}
 	p := built.Plan
 	shown := status.Planned(p, true)
@@ -62,10 +42,8 @@ func (c *commander) turnBack(r request, built planner.Built, choice revert.Choic
 		return &Refusal{Code: "no-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("the revert to %s (route %s) has digest %s: include it in the approval", r.To, choice.Route, p.Digest)}
 	case !digests.Match(r.Digest, p.Digest):
 		return &Refusal{Code: "stale-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("%s: the revert to %s has digest %s; review it again", digests.Mismatch(r.Digest), r.To, p.Digest)}
-	case c.requireApprover(r, true) != nil:
-		return c.requireApprover(r, true)
 	case r.Confirm != c.cfg.Name:
-		return refuse("confirm", 3, "a revert restarts nodes and may delete znodes: confirm it with the name of the migration (--confirm %s)", c.cfg.Name)
+		return refuse("confirm", 3, "a revert restarts nodes and may delete znodes: confirm it with the name of the migration, %s", c.cfg.Name).of("confirm")
 	}
 	if half, err := c.recordFirstApproval(r, p); half || err != nil {
 		return err
@@ -83,14 +61,11 @@ func (c *commander) turnBack(r request, built planner.Built, choice revert.Choic
 			return err
 		}
 	}
-	if !c.run.approve(&built, r.Command) {
-		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken)
-	}
-	return nil
+	return c.start(r, &built)
 }
 
 func (e *evaluator) buildRevert(to cluster.Phase) (planner.Built, revert.Choice, error) {
-	row, err := e.rec.revertPlan(to)
+	row, err := commands.RevertPlan(e.rec.state, to)
 	if err != nil {
 		return planner.Built{}, revert.Choice{}, err
 	}
@@ -106,7 +81,8 @@ func (e *evaluator) buildRevert(to cluster.Phase) (planner.Built, revert.Choice,
 		return e.deps.Blobs.Get(sha)
 	}
 	return revert.Build(revert.Inputs{State: s, Content: content, Inputs: planner.Inputs{Migration: e.rec.live, Snapshot: e.Snapshot,
-		ClusterID: s.ClusterID, Plan: row, Nodes: s.Nodes, Located: e.Located.Phase, Hooked: s.HookedNodes(), Took: took(s), Memo: &e.memo}})
+		ClusterID: s.ClusterID, Plan: row, Nodes: s.Nodes, Located: e.Located.Phase, Hooked: s.HookedNodes(),
+		Took: s.TookSeconds(), Memo: &e.memo}})
 }
 
 // fileRepairs are edits with the contents that result from them.

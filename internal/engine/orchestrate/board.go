@@ -95,7 +95,9 @@ func (m *Machine) statusInput() status.Input {
 		Seen: m.eval.seen, Pulse: m.eval.pulse, OfferFault: m.eval.offer.fault, Decision: m.run.decision, Hold: m.run.hold, Now: m.deps.Now(),
 		Monitor: m.run.monitor, Blobs: m.deps.Blobs, Inherited: m.run.inherited, CanaryRunning: m.canary.running, CanaryError: m.canary.startError}
 	in.Config.Windows, in.RepairOffers = m.windows(), m.run.repairOffers
-	in.TokenFailure = m.tokens.failed()
+	in.TokenFailure, in.Listed = m.tokens.failed(), m.cfg
+	_, in.Service.LongElection = m.run.longElection()
+	in.Service.LockDenied, in.Service.Outage, in.Service.Repairing = m.eval.whyLockDenied(), m.run.suspectedOutage(), m.cmds.repair != nil
 	if grants := m.deps.Grants(); grants != nil {
 		in.Config.Approvers = grants.Approvers()
 	}

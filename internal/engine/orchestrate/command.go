@@ -1,13 +1,13 @@
 package orchestrate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
@@ -49,6 +49,8 @@ type Command struct {
 	To        cluster.Phase // revert, or a pause for one: load | initial | software
 	Rehearsal *gates.Rehearsal
 	At        time.Time // advance: when the plan is to start; zero: as soon as it may
+	// Basis is that of the row of the command table that the operator saw. A script may omit it.
+	Basis string
 	// Fleet marks a command for many clusters. It never undoes a decision about this one.
 	Fleet bool
 }
@@ -58,6 +60,7 @@ type Refusal struct {
 	Code    string // stable, such as "stale-digest"
 	Exit    int    // 3 refused by a gate, 4 waiting for a person
 	Message string
+	Field   string // of the command, if its value is the cause
 	// Plan is the one to read, where the refusal is about its digest.
 	Plan *status.Plan
 	// Paused: the revert has not started, but the migration is paused for it.
@@ -70,6 +73,11 @@ func refuse(code string, exit int, format string, args ...any) *Refusal {
 	return &Refusal{Code: code, Exit: exit, Message: fmt.Sprintf(format, args...)}
 }
 
+func (r *Refusal) of(field string) *Refusal {
+	r.Field = field
+	return r
+}
+
 // commander validates operator commands and journals the ones that it accepts.
 type commander struct {
 	*env
@@ -77,6 +85,8 @@ type commander struct {
 	rec  *recorder
 	eval *evaluator
 	run  *runner
+	// table returns what decides which commands are possible, as the status would publish it now.
+	table func() *commands.Input
 
 	pending []waiting // commands that wait for a fresh snapshot
 	answers []func()  // given once the status is published
@@ -95,8 +105,6 @@ type request struct {
 type waiting struct {
 	request
 	since time.Time
-	// memory counts the good polls of an approval whose override is not journaled yet.
-	memory *gates.Memory
 }
 
 // Do gives a command to the machine and waits for its answer.
@@ -125,7 +133,12 @@ func (m *Machine) Do(ctx context.Context, c Command) error {
 // answer keeps the answer until the status that shows its effect is published:
 // who asks for the status after a command has returned must see what it did.
 func (c *commander) answer(r request, err error) {
-	c.mentionPause(r, err)
+	if refusal, refused := errors.AsType[*Refusal](err); refused {
+		c.mentionPause(r, refusal)
+		if refusal.Plan != nil {
+			refusal.Plan.Basis = commands.DecisionBasis(c.rec.state)
+		}
+	}
 	c.answers = append(c.answers, func() { r.reply <- err })
 }
 
@@ -134,33 +147,6 @@ func (c *commander) giveAnswers() {
 		give()
 	}
 	c.answers = nil
-}
-
-func (c *commander) command(r request) {
-	if c.rec.broken != nil {
-		c.answer(r, refuse("journal", 3, "blocked: journal: %v; restart the service when its data directory is writable again", c.rec.broken))
-		return
-	}
-	if err := cmp.Or(c.refuseRevoked(r), c.refuseWithoutLock(r.Verb)); err != nil {
-		c.answer(r, err)
-		return
-	}
-	switch r.Verb {
-	case Advance, Drill, Revert, Abandon, Node, Repair:
-		c.wait(r)
-	case Pause:
-		c.answer(r, c.pause(r))
-	case Resume:
-		c.answer(r, c.resume(r))
-	case Retry:
-		c.retrySeeing(r)
-	case Withdraw:
-		c.answer(r, c.withdraw(r))
-	case Rehearsal:
-		c.answer(r, c.register(r))
-	default:
-		c.answer(r, refuse("usage", 2, "unknown command %q", r.Verb))
-	}
 }
 
 // note journals what a person did, and from where.

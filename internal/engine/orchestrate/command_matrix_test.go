@@ -76,7 +76,16 @@ func matrixCommands(t *testing.T) []orchestrate.Command {
 		{Verb: orchestrate.Revert, To: cluster.Initial, Accept: gates.NoOtherDown, Reason: "known"},
 		{Verb: orchestrate.Node, Kind: "remove", Node: new(int32(4))},
 		{Verb: orchestrate.Node, Kind: "add", Node: new(int32(4))},
+		{Verb: orchestrate.Node, Kind: "restart", Node: new(int32(4))},
+		{Verb: orchestrate.Node, Kind: "restart", Nodes: "controllers"},
+		{Verb: orchestrate.Node, Kind: "restore"},
+		{Verb: orchestrate.Node, Kind: "accept"},
 		{Verb: orchestrate.Drill, Kind: "clean"},
+		{Verb: orchestrate.Pause, To: cluster.Initial},
+		{Verb: orchestrate.Advance, Fleet: true},
+		{Verb: orchestrate.Pause, Fleet: true},
+		{Verb: orchestrate.Resume, Fleet: true},
+		{Verb: orchestrate.Withdraw, Fleet: true},
 		{Verb: orchestrate.Withdraw, Accept: gates.ISRFull},
 	}
 	for _, verb := range verbsInSource(t) {
@@ -118,6 +127,7 @@ func (f *fixture) digestFor(c orchestrate.Command, kind string) string {
 func (f *fixture) checkCommand(c orchestrate.Command, kind string) (changed bool) {
 	entries, forward := f.store.Len(), f.stops("roll-")
 	c.Digest = f.digestFor(c, kind)
+	published := f.m.Status().Command(c.Row())
 	err := f.tryAs("carol", c)
 	all, _ := f.store.Read()
 	changed = slices.ContainsFunc(all[entries:], func(e journal.Entry) bool { return e.Actor != "migrator" || record.Kind(e.Kind).Drives() })
@@ -127,6 +137,10 @@ func (f *fixture) checkCommand(c orchestrate.Command, kind string) (changed bool
 	})
 	if err != nil && changed && !onlyPaused {
 		f.t.Errorf("%+v with a %s digest was rejected (%v), but wrote:\n%s", c, kind, err, tail(f.store, len(all)-entries))
+	}
+	wellFormed := refusal == nil || refusal.Exit != 2 && !slices.Contains(aboutTheRequest, refusal.Code)
+	if accepted := err == nil && changed; wellFormed && accepted != published.Possible {
+		f.t.Errorf("%+v with a %s digest: the answer is %v, but the status said %+v", c, kind, err, published)
 	}
 	brakes := slices.Contains([]orchestrate.Verb{orchestrate.Pause, orchestrate.Revert, orchestrate.Withdraw, orchestrate.Abandon}, c.Verb)
 	if changed && (brakes || c.Kind == "remove") {

@@ -25,7 +25,7 @@ func (f *fixture) waysOn(s status.Status) map[string]func() error {
 		return func() error { return turnBack(f.t.Context(), f.m, "simulated", to) }
 	}
 	out := map[string]func() error{}
-	if name := s.Skippable(); name != "" {
+	if name := skippable(s); name != "" {
 		out["skip"] = do(orchestrate.Command{Verb: orchestrate.Advance, Skip: name})
 	}
 	if s.Abandonable {

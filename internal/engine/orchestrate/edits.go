@@ -4,7 +4,6 @@ import (
 	"maps"
 
 	"migrator/internal/base/cmdline"
-	"migrator/internal/base/humanize"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/planner"
@@ -13,23 +12,13 @@ import (
 
 // acceptEdits answers with the edited files, or journals them if the digest of that answer was named.
 func (c *commander) acceptEdits(r request) error {
-	c.eval.judge() // an earlier command of this turn may have changed the state
-	s, found := c.rec.state, maps.Clone(c.eval.Edits)
-	maps.DeleteFunc(found, func(id int32, _ gates.Edit) bool { return r.Node != nil && id != *r.Node })
-	if len(found) == 0 {
-		return refuse("nothing-to-do", 3, "there is no edit to accept: a file needs no acceptance before a plan has used it, and cannot be accepted during its node's step")
-	}
+	_, on := r.Row()
+	s, found := c.rec.state, c.table().EditsOf(on)
 	built, edits, err := planner.BuildAccept(planner.Inputs{Migration: c.rec.live, Snapshot: c.eval.Snapshot, ClusterID: s.ClusterID}, s, found, c.deps.Blobs.Get)
 	if err != nil {
-		return refuse("no-plan", 3, "rejected: %v", err)
-	}
-	if v, _ := c.eval.Judgement.Verdict(gates.EditsSafe); v.Result == gates.Fail {
-		return refuse("gates", 3, "rejected: %s", humanize.Sentences(v.Evidence, v.ToDo))
+		return refuse("no-plan", 3, "%v", err)
 	}
 	if phases.Outdates(s, edits) {
-		if why := phases.WhyNotReplan(s, c.eval.Situation, len(c.run.busy) > 0); why != "" {
-			return refuse("not-now", 3, "rejected: %s", why)
-		}
 		first := &built.Plan.Steps[0]
 		first.Warnings = append(first.Warnings, endedPlans(c.cfg.Name, s, edits)...)
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/base/cmdline"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
@@ -155,34 +154,23 @@ func (x *runner) expireSchedule() {
 func (c *commander) checkStart(r request, p plan.Plan) (notAfter time.Time, err error) {
 	now := c.deps.Now()
 	if !r.At.IsZero() && r.At.Before(now.Add(-time.Minute)) {
-		return notAfter, refuse("usage", 2, "%s is in the past: omit --at to start now", schedule.Clock(r.At))
+		return notAfter, refuse("usage", 2, "the start time %s is in the past: correct it, or omit it to start now", schedule.Clock(r.At)).of("at")
 	}
 	start := phases.Latest(now, r.At)
 	if windows := c.windows(); windows != nil {
 		window, err := schedule.First(windows, p, start)
 		if err != nil {
-			return notAfter, refuse("window", 3, "rejected: %v", err)
+			return notAfter, refuse("window", 3, "%v", err).of("at")
 		}
 		if !r.At.IsZero() && window.Start.After(start) {
-			return notAfter, refuse("window", 3, "rejected: the plan does not fit into a change window at that time; the next one that is long enough opens on %s", schedule.Clock(window.Start))
+			return notAfter, refuse("window", 3, "the plan does not fit into a change window at that time; "+
+				"the next one that is long enough opens on %s", schedule.Clock(window.Start)).of("at")
 		}
 	}
 	if r.At.IsZero() {
 		return notAfter, nil
 	}
 	return start.Add(schedule.Grace), nil
-}
-
-// checkTwoApprovers keeps one approver from changing what two have scheduled, and a first approval from losing its time.
-func (c *commander) checkTwoApprovers(r request, p plan.Plan) error {
-	switch s := c.rec.state.Scheduled; {
-	case c.cfg.Approvals < 2:
-	case s != nil && s.Digest == p.Digest:
-		return refuse("scheduled", 3, "two approvers have already scheduled this plan: run %s to choose another time", cmdline.For(c.cfg.Name, "migrator migration withdraw").Code())
-	case !r.At.IsZero() && c.rec.firstApproval(p, r.Command) == nil:
-		return refuse("usage", 2, "this plan needs two approvals, and the second approver chooses the time: approve it without --at")
-	}
-	return nil
 }
 
 // startOrSchedule journals a complete approval.
@@ -192,8 +180,5 @@ func (c *commander) startOrSchedule(r request, built *planner.Built, notAfter ti
 		return c.note(r, record.KindScheduled, record.Body{Grant: r.Grant, Scheduled: &record.Scheduled{Plan: p.Called(), Digest: p.Digest, Confirmed: r.Confirm,
 			First: c.rec.firstApproval(p, r.Command), NotBefore: r.At, NotAfter: notAfter}})
 	}
-	if !c.run.approve(built, r.Command) {
-		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken)
-	}
-	return nil
+	return c.start(r, built)
 }

@@ -39,11 +39,10 @@ func (x *runner) lockCheck(optional bool) func(context.Context) error {
 	}
 }
 
-// refuseWithoutLock rejects a command that starts work, which would otherwise run
-// unexpectedly once this service gets the lock. Pausing is always possible.
-func (c *commander) refuseWithoutLock(v Verb) error {
-	if !c.eval.lock.Denied() || v == Pause || v == Resume || v == Rehearsal {
-		return nil
+// whyLockDenied is empty unless another service manages the cluster.
+func (e *evaluator) whyLockDenied() string {
+	if !e.lock.Denied() {
+		return ""
 	}
-	return refuse("gates", 3, "rejected: %s fail: %s. %s", gates.OneDriver, c.eval.lock.Why(), gates.LockAction(c.eval.lock.Last))
+	return fmt.Sprintf("%s fail: %s. %s", gates.OneDriver, e.lock.Why(), gates.LockAction(e.lock.Last))
 }

@@ -91,7 +91,7 @@ func (m *Machine) take(s facts.Snapshot) {
 // turn takes the consequences of one event. Actions get ctx, which outlives the loop.
 func (m *Machine) turn(ctx, watching context.Context) {
 	m.run.decide(ctx)
-	if m.cmds.answerPending() {
+	for m.cmds.answerPending() {
 		m.run.decide(ctx)
 	}
 	m.traffic.record(m.rec.state.Finished)

@@ -13,6 +13,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/execute"
 	"migrator/internal/engine/observe"
 	"migrator/internal/kafka/canary"
@@ -203,6 +204,7 @@ func newMachine(cfg config.Migration, deps Deps) *Machine {
 	m.run = &runner{lockLost: new(atomic.Bool), env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, canary: m.canary,
 		busy: map[string]*inFlight{}, results: make(chan performed), marks: logMarker{observer: deps.Observer, done: make(chan logMarks, 1)}}
 	m.cmds = &commander{repaired: make(chan error, 1), env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, run: m.run}
+	m.cmds.table = func() *commands.Input { return m.statusInput().Commands() }
 	m.repair = &stateRepair{autoRepair: autoRepair{run: m.run}}
 	m.leaders = &rebalancer{autoRepair: autoRepair{run: m.run}}
 	m.cleaned = map[changes.ID]time.Time{}

@@ -1,10 +1,8 @@
 package orchestrate
 
 import (
-	"errors"
 	"fmt"
 	"maps"
-	"slices"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -15,64 +13,30 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// nodeCommand answers with the plan for a node command, or starts it if its digest was named.
-func (c *commander) nodeCommand(r request) error {
-	build := c.memberPlan
-	switch "node-" + r.Kind {
-	case plan.NodeAccept:
-		return c.acceptEdits(r)
-	case plan.NodeRestart:
-		build = c.restartPlan
-	case plan.NodeRestore:
-		build = c.restorePlan
-	}
-	built, err := build(r)
-	if refusal := new(Refusal); err != nil && !errors.As(err, &refusal) {
-		return refuse("no-plan", 3, "rejected: %v", err)
-	}
-	if err != nil {
-		return err
+func (c *commander) changeMember(r request) error {
+	built, err := planner.BuildMember("node-"+r.Kind, *r.Node, c.cfg, c.rec.state, c.eval.Snapshot, c.deps.Blobs.Get)
+	return c.startNodePlan(r, built, err)
+}
+
+func (c *commander) restart(r request) error {
+	s := c.rec.state
+	_, on := r.Row()
+	ids, _ := c.table().NodesToRestart(on) // the command is possible
+	in := planner.Inputs{Migration: c.rec.live, Snapshot: c.eval.Snapshot, ClusterID: s.ClusterID, Took: s.TookSeconds()}
+	built, err := planner.BuildRestart(in, s, ids, c.deps.Blobs.Get)
+	return c.startNodePlan(r, built, err)
+}
+
+// startNodePlan answers with the plan for a node command, or starts it if its digest was named.
+func (c *commander) startNodePlan(r request, built planner.Built, unplanned error) error {
+	if unplanned != nil {
+		return refuse("no-plan", 3, "%v", unplanned)
 	}
 	if err := requireDigest(r, built.Plan); err != nil {
 		return err
 	}
-	if c.rec.stopClock(); !c.run.approve(&built, r.Command) {
-		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken)
-	}
-	return nil
-}
-
-func (c *commander) memberPlan(r request) (planner.Built, error) {
-	name := "node-" + r.Kind
-	if !slices.Contains([]string{plan.NodeAdd, plan.NodeReplace, plan.NodeRemove}, name) || r.Node == nil {
-		return planner.Built{}, refuse("usage", 2, "specify a node, and the kind add, replace, remove, restart, restore or accept")
-	}
-	if why := phases.WhyNotSuspend(c.rec.state, c.eval.Situation, *r.Node, len(c.run.busy) > 0); why != "" {
-		return planner.Built{}, refuse("not-now", 3, "rejected: %s", why)
-	}
-	return planner.BuildMember(name, *r.Node, c.cfg, c.rec.state, c.eval.Snapshot, c.deps.Blobs.Get)
-}
-
-func (c *commander) restartPlan(r request) (planner.Built, error) {
-	c.eval.judge() // an earlier command of this turn may have changed the state
-	s, inv := c.rec.state, c.rec.inv
-	if s.Phase == cluster.Initial && !s.Did(string(cluster.Initial)) {
-		inv.Controllers = nil
-	}
-	nodes, named := map[string][]cluster.Node{"brokers": inv.Brokers, "controllers": inv.Controllers, "all": inv.Nodes()}[r.Nodes]
-	ids := cluster.IDs(nodes)
-	switch why := phases.WhyNotRestart(s, c.eval.Situation, len(c.run.busy) > 0); {
-	case r.Node == nil && !named, r.Node != nil && r.Nodes != "":
-		return planner.Built{}, refuse("usage", 2, "specify either one node, or the nodes brokers, controllers or all")
-	case why != "":
-		return planner.Built{}, refuse("not-now", 3, "rejected: %s", why)
-	case r.Node != nil:
-		ids = []int32{*r.Node}
-	case len(ids) == 0:
-		return planner.Built{}, errors.New("the controllers have not been provisioned")
-	}
-	in := planner.Inputs{Migration: c.rec.live, Snapshot: c.eval.Snapshot, ClusterID: s.ClusterID, Took: took(s)}
-	return planner.BuildRestart(in, s, ids, c.deps.Blobs.Get)
+	c.rec.stopClock()
+	return c.start(r, &built)
 }
 
 // requireDigest refuses a command with the plan to review, unless it names that plan's digest.

@@ -33,22 +33,13 @@ func (e *evaluator) makeOffer() offer {
 		return offer{why: "the exit gates of the current phase do not pass"}
 	}
 	in := planner.Inputs{Migration: e.rec.live, Snapshot: e.Snapshot, ClusterID: e.rec.state.ClusterID, Attempt: e.rec.state.Attempt, Plan: next,
-		Located: e.Located.Phase, DrillsPassed: e.rec.state.PassedDrills(e.cfg.Drill.Counted(next.To)), Hooked: e.rec.state.HookedNodes(), Took: took(e.rec.state), Nodes: e.rec.state.Nodes, Memo: &e.memo}
+		Located: e.Located.Phase, DrillsPassed: e.rec.state.PassedDrills(e.cfg.Drill.Counted(next.To)),
+		Hooked: e.rec.state.HookedNodes(), Took: e.rec.state.TookSeconds(), Nodes: e.rec.state.Nodes, Memo: &e.memo}
 	built, err := planner.Build(in)
 	if err != nil {
 		return offer{why: err.Error(), fault: err.Error()}
 	}
 	return offer{built: &built}
-}
-
-func took(s record.State) map[plan.StepKind][]float64 {
-	out := map[plan.StepKind][]float64{}
-	for kind, list := range s.Took {
-		for _, d := range list {
-			out[kind] = append(out[kind], d.Seconds())
-		}
-	}
-	return out
 }
 
 // approveBySelf starts a plan that migrations.yaml does not hold for a person.

@@ -103,27 +103,28 @@ func TestOverride_CoversOnlyItsSituation(t *testing.T) {
 				return slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == status.UnderMinISR })
 			})
 		},
-		"applies with the digest of the running plan": func(f *fixture) {
+		"applies to the running plan": func(f *fixture) {
 			withGateCommand(f)
-			s := f.expect("the gate", func(s status.Status) bool { return gateReads(s, gates.OwnCommand, "fail") })
-			f.must(f.tryAs("ann", orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.OwnCommand, Reason: "known", Digest: s.Plan.Digest}))
+			f.expect("the gate", func(s status.Status) bool { return gateReads(s, gates.OwnCommand, "fail") })
+			f.must(f.tryAs("ann", orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.OwnCommand, Reason: "known"}))
 			f.expect("the restart", func(s status.Status) bool { return len(s.BrokersIn(cluster.KRaft)) == 1 })
 		},
 	}, "ends with its fault", "ends with its plan", "is withdrawn", "hides no outage")
 }
 
-func TestOverride_OfAFindingComesWithItsApprovalAndStays(t *testing.T) {
+func TestOverride_OfAFindingPrecedesItsApprovalAndStays(t *testing.T) {
 	t.Parallel()
 	checkpointAt(t, "initial").fork(t, func(f *fixture) {
 		digest := f.m.Status().Plan.Digest
 		f.c.SetPreflight(facts.Preflight{Blocks: []facts.Blocking{{Code: "MIG379", Text: "the trial failed"}}})
-		c := orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.PreflightUse, Reason: "rehearsed", Digest: "stale"}
-		_ = requireRefusal(f.t, f.tryAs("ann", c), "stale-digest")
+		c := orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.PreflightUse, Reason: "rehearsed", Digest: digest}
+		_ = requireRefusal(f.t, f.tryAs("ann", c), "usage")
 		if f.entries(record.KindAccepted) > 0 {
 			f.t.Fatal("the rejected command left its override")
 		}
-		c.Digest = digest
+		c.Digest = ""
 		f.must(f.tryAs("ann", c))
+		f.must(f.tryAs("ann", orchestrate.Command{Verb: orchestrate.Advance, Digest: digest}))
 		if got := f.expect("the next plan", isOffered("load")).Overrides; len(got) != 1 || !got[0].Lasting || got[0].By != "ann" {
 			f.t.Errorf("the overrides are %+v", got)
 		}

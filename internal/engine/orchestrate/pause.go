@@ -3,22 +3,11 @@ package orchestrate
 import (
 	"slices"
 
-	"migrator/internal/base/cmdline"
 	"migrator/internal/phases/record"
 )
 
 func (c *commander) pause(r request) error {
-	s := c.rec.state
-	if s.Finished {
-		return refuse("finished", 3, "the migration is finished: there is nothing to pause")
-	}
-	c.cancelPendingApprovals(r)
-	to := r.revertTarget()
-	newRequest := to != "" && to != s.RequestedRevert()
-	if s.Paused && (r.Fleet || !s.FleetPause) && !newRequest {
-		return nil
-	}
-	return c.note(r, record.KindPaused, record.Body{Fleet: r.Fleet, RevertTo: to})
+	return c.note(r, record.KindPaused, record.Body{Fleet: r.Fleet, RevertTo: r.revertTarget()})
 }
 
 // cancelPendingApprovals rejects the approvals that still wait for their snapshot. An
@@ -36,27 +25,4 @@ func (c *commander) cancelPendingApprovals(pause request) {
 	})
 }
 
-func (c *commander) resume(r request) error {
-	switch s := c.rec.state; {
-	case !s.Paused:
-		return nil
-	case r.Fleet && !s.FleetPause:
-		return refuse("paused", 3, "%s paused this cluster individually: run %s to resume it", s.PausedBy, cmdline.For(c.cfg.Name, "migrator resume").Code())
-	}
-	return c.note(r, record.KindResumed, record.Body{})
-}
-
-// refuseFleetApproval keeps the approval of a wave from doing what that of one cluster
-// also does: end a pause, retry a blocked step, or replace a start time.
-func (c *commander) refuseFleetApproval(r request) error {
-	switch s := c.rec.state; {
-	case !r.Fleet:
-	case s.Paused:
-		return refuse("paused", 3, "%s paused this cluster: resume it before you approve its plan", s.PausedBy)
-	case s.Blocked != nil:
-		return refuse("blocked", 3, "the migration is blocked: run %s", cmdline.For(c.cfg.Name, "migrator status").Code())
-	case s.Scheduled != nil:
-		return refuse("scheduled", 3, "%s has already scheduled the plan %s", s.Scheduled.By, s.Scheduled.Plan)
-	}
-	return nil
-}
+func (c *commander) resume(r request) error { return c.note(r, record.KindResumed, record.Body{}) }

@@ -34,13 +34,14 @@ func TestPendingRevert_ReplacesTheForwardPlan(t *testing.T) {
 		if want := "migrator revert simulated --to load"; s.Story.Act.CLI != want || !strings.Contains(s.Next, want) {
 			t.Errorf("the second approver is told %q and %q, want %q", s.Story.Act.CLI, s.Next, want)
 		}
+		r.requireNoWaveOffers()
 		for _, forward := range []orchestrate.Command{{Verb: orchestrate.Advance, Digest: offered.Plan.Digest}, {Verb: orchestrate.Drill, Kind: "clean"}} {
 			_ = requireRefusal(t, r.tryAs("bob", forward), "revert-pending")
 		}
 		override := orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.Parity, Reason: "known"}
 		_ = requireRefusal(t, r.tryAs("bob", override), "not-failing") // an override alone does not go forward
 		override.Digest = offered.Plan.Digest
-		_ = requireRefusal(t, r.tryAs("bob", override), "revert-pending")
+		_ = requireRefusal(t, r.tryAs("bob", override), "usage")
 		if err := r.tryAs("bob", revert); err != nil || r.m.Status().RunStatus != status.Reverting {
 			t.Errorf("after the second approval: %v, %s", err, r.m.Status().Detail)
 		}

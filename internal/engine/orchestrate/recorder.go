@@ -98,7 +98,7 @@ func (j *recorder) fail(err error) {
 }
 
 // service is the actor that is recorded for automatic actions.
-const service = "migrator"
+const service = record.Service
 
 // excludeLostNodes rebuilds live and inv without the brokers that an operator accepted as lost.
 func (j *recorder) excludeLostNodes() {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/cmdline"
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/execute"
@@ -30,27 +29,18 @@ type approvedRepair struct {
 var errAnsweredLater = errors.New("the command is running")
 
 // approveRepair answers with the repair's plan, or journals its approval if its digest was named.
-func (c *commander) approveRepair(w waiting) (err error, again bool) {
-	r, snap := w.request, c.eval.Snapshot
-	lost, known := gates.LostTopicIDs(snap)
-	direct := c.eval.memory.Resync(snap, nil).Configs
-	switch holder, _ := snap.Holder.Get(); {
-	case len(c.run.repairOffers) > 0:
-		return c.allowRepairs(r), false
-	case c.repair != nil:
-		return refuse("not-now", 3, "rejected: a repair is running"), false
-	case len(direct) > 0:
-		return c.approveConfigs(r, direct), false
-	case holder.KRaft() || c.rec.state.Onward:
-		return refuse("not-now", 3, "rejected: no repair needs an approval, and the metadata has been migrated, so the KRaft controllers own the topic IDs"), false
-	case !known || !snap.Holder.Known() || len(lost) == 0 && snap.ZKTopics.Begun().Before(w.since):
-		return refuse("not-now", 3, "rejected: the topics or /controller have not been read yet; repeat the command"), true
-	case len(lost) == 0:
-		return refuse("no-plan", 3, "rejected: no topic has an ID that migrator can write back; %s lists other faults", cmdline.For(c.cfg.Name, "migrator preflight").Code()), false
+func (c *commander) approveRepair(r request) error {
+	snap := c.eval.Snapshot
+	if len(c.run.repairOffers) > 0 {
+		return c.allowRepairs(r)
 	}
+	if direct := c.eval.memory.Resync(snap, nil).Configs; len(direct) > 0 {
+		return c.approveConfigs(r, direct)
+	}
+	lost, _ := gates.LostTopicIDs(snap)
 	p, err := planner.BuildRepair(c.cfg.Name, c.rec.state.ClusterID, c.rec.state.Phase, lost)
 	if err != nil {
-		return refuse("no-plan", 3, "rejected: %v", err), false
+		return refuse("no-plan", 3, "%v", err)
 	}
 	var names []string
 	for _, t := range lost {
@@ -59,14 +49,14 @@ func (c *commander) approveRepair(w waiting) (err error, again bool) {
 	}
 	task := execute.Task{Snapshot: snap, Lost: c.rec.state.LostNodes(), TopicIDs: lost}
 	write := func(ctx context.Context) error { return c.deps.Executor.RestoreTopicIDs(ctx, task) }
-	return c.acceptRepair(p, approvedRepair{request: r, entry: record.Repair{TopicIDs: strings.Join(names, ", ")}, write: write}), false
+	return c.acceptRepair(p, approvedRepair{request: r, entry: record.Repair{TopicIDs: strings.Join(names, ", ")}, write: write})
 }
 
 // approveConfigs is approveRepair for the configs that a tool has changed in ZooKeeper.
 func (c *commander) approveConfigs(r request, direct []gates.DirectConfigs) error {
 	p, err := planner.BuildConfigRepair(c.cfg.Name, c.rec.state.ClusterID, c.rec.state.Phase, direct)
 	if err != nil {
-		return refuse("no-plan", 3, "rejected: %v", err)
+		return refuse("no-plan", 3, "%v", err)
 	}
 	var entities []string
 	for _, d := range direct {

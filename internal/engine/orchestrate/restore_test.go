@@ -334,15 +334,15 @@ func TestRestoration_ThatFailsIsNotRepeated(t *testing.T) {
 	})
 }
 
-func TestRestoration_ThatIsAbandonedLeavesTheStepToARetry(t *testing.T) {
+func TestRestoration_IsRetriedAndNotAbandonedWhileItsNodeIsDown(t *testing.T) {
 	t.Parallel()
 	simulate(t, simcluster.Options{}, func(f *fixture) {
 		f.reach(isOffered("hybrid"))
 		f.c.DieAfterStart(2, 2, time.Second, "No space left on device")
 		f.blocked(time.Hour)
-		f.give(orchestrate.Abandon)
+		f.rejects(orchestrate.Command{Verb: orchestrate.Abandon}, "not-abandonable", "node 2 is down")
+		f.give(orchestrate.Retry)
 		f.expect("the block of hybrid", func(s status.Status) bool { return s.Blocked != nil && !restoring(s) })
-		f.c.Repair(2)
 		f.give(orchestrate.Retry)
 		f.expect("the next plan", isOffered("dual-write"))
 	})

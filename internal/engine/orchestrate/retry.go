@@ -9,12 +9,6 @@ import (
 // retry lifts a block. After drift, it adopts the current state of the cluster, because the retry
 // confirms that the operator has seen the difference.
 func (c *commander) retry(r request) error {
-	if c.rec.state.Blocked == nil && c.rec.state.Healed {
-		return nil // a script that fixes the cause and then retries must not fail because it was slower
-	}
-	if c.rec.state.Blocked == nil {
-		return refuse("not-blocked", 3, "the migration is not blocked")
-	}
 	if c.adoptsOnRetry() {
 		if run := c.rec.state.Run; run != nil {
 			ref := record.PlanRef{Phase: run.Plan.Phase, Digest: run.Plan.Digest, Why: "the cluster is in another phase than the plan expects"}
@@ -55,25 +49,4 @@ func (c *commander) adoptsOnRetry() bool {
 	}
 	n, _ := c.cfg.Node(strays[0])
 	return drifted && s.Nodes[n.ID].Wrote || idle && phases.NeedsNewAttempt(s, n) // a new broker must not reset the soak
-}
-
-// retrySeeing handles a retry, but queues it if this process has no snapshot yet. Only a snapshot
-// shows which nodes are down and must be started.
-func (c *commander) retrySeeing(r request) {
-	if c.rec.state.Blocked == nil || c.eval.seen {
-		c.answer(r, c.retry(r))
-		return
-	}
-	c.pending = append(c.pending, waiting{request: r, since: c.deps.Now()})
-	c.poll.look()
-}
-
-// liftHolds lifts a pause or a block when the running plan is approved again.
-func (c *commander) liftHolds(r request) error {
-	if c.rec.state.Blocked != nil {
-		if err := c.retry(r); err != nil {
-			return err
-		}
-	}
-	return c.resume(r)
 }

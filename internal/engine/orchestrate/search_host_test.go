@@ -70,6 +70,8 @@ type hosts struct {
 	all     []*instance
 	startAt time.Time // of the next process
 	sent    []orchestrate.Verb
+	answer  error  // to the last command
+	oldPage string // the basis from before the last decision
 
 	mu    sync.Mutex
 	trace []string
@@ -236,7 +238,7 @@ func (h *hosts) command(c orchestrate.Command) error {
 	defer cancel()
 	c.Actor, c.Role = cmp.Or(c.Actor, firstUser), config.Approver
 	h.sent = append(h.sent, c.Verb)
-	err := h.active.m.Do(ctx, c)
+	err := h.sendAudited(ctx, c)
 	h.note("command %s: %.200v", strings.TrimSpace(string(c.Verb)+" "+c.Kind+c.Accept), err)
 	return err
 }

@@ -239,7 +239,7 @@ func disagreements(t *testing.T, s status.Status) (out []string) {
 		actions = append(actions, r.Action)
 	}
 	said := append([]string{label, armed, p.Headline, p.Cause}, actions...)
-	shows("the gates page", page("checks-page", web.NewChecksPage(s, "/checks", facts.Fact[facts.Preflight]{}, nil, now)), said...)
+	shows("the gates page", page("checks-page", web.NewChecksPage(s, "/checks", "", facts.Fact[facts.Preflight]{}, nil, now)), said...)
 	shows("the revert page", page("plan-page", web.NewRevertPage(s, cluster.Initial, nil, "", nil, now)), said...)
 	shows("the plan page", page("plan-page", web.NewPlanPage(s, "/plan", nil, now)), said...)
 	if p.Recovering {

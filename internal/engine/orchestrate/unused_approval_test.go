@@ -114,7 +114,7 @@ func TestUncommittedFinalize_IsTreatedLikeAScheduledPlan(t *testing.T) {
 			f.c.Crash(4, true)
 			time.Sleep(30 * time.Second) // its session expires
 			both := orchestrate.Command{Verb: orchestrate.Advance, Accept: nodeName(4), Reason: "hardware", Digest: digest}
-			_ = requireRefusal(f.t, f.tryAs("ann", both), "stale-digest")
+			_ = requireRefusal(f.t, f.tryAs("ann", both), "usage")
 			if s := f.m.Status(); s.Canceled != nil {
 				f.t.Errorf("the rejected command canceled the approval: %s", s.Canceled.Why)
 			}

@@ -235,7 +235,7 @@ func TestUpgrade_CanRevertAfterSkippingOptionalPlans(t *testing.T) {
 		tr.assertRejected(tr.m.Do(tr.t.Context(), skip("upgrade")), "cannot be skipped")
 		tr.assertRejected(tr.m.Do(tr.t.Context(), skip("retire")), "not the next")
 		for _, name := range []string{"features", "dynamic-quorum", "retire"} {
-			tr.reachUnblocked(func(s status.Status) bool { return s.Skippable() == name })
+			tr.reachUnblocked(func(s status.Status) bool { return skippable(s) == name })
 			tr.do(skip(name))
 		}
 		tr.reachUnblocked(hasRunStatus(status.Finished))

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"migrator/internal/engine/commands"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -62,7 +63,7 @@ func Broken(name string, phase cluster.Phase, seq uint64, f Failure) Status {
 		Story:   Story{State: StoryStopped, Problem: c.ID, Headline: c.Headline, Why: c.Cause, ToDo: c.Action, Since: stamp(f.At)},
 		Blocked: &Reason{What: c.Cause, ToDo: c.Action, At: f.At, Journal: true},
 		Revert:  Revert{Availability: RevertUnknown, Unknown: true, Why: "unknown until the service runs this migration again"},
-		Manual:  []Errand{}, Gates: []Gate{}, Nodes: []Node{}}
+		Manual:  []Errand{}, CommandTable: commands.Table{}, Gates: []Gate{}, Nodes: []Node{}}
 	s.Severity, s.Conditions = conditionsOf(s.Problems)
 	if phase != "" {
 		s.Phase = &phase

@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/config"
+	"migrator/internal/engine/commands"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
@@ -27,6 +28,8 @@ type Input struct {
 
 	Name       string
 	Config     config.Migration
+	Listed     config.Migration // with the brokers that are lost
+	Service    commands.Service
 	State      record.State
 	Seen       bool
 	Decision   phases.Decision
@@ -59,7 +62,8 @@ type Input struct {
 	impairments []gates.Impairment
 	held        bool // a pause or a hold keeps the open step from beginning, so its nodes should be up
 
-	lag *Problem // see lagging
+	table commands.Table
+	lag   *Problem // see lagging
 }
 
 // Blobs returns file contents by SHA-256.
@@ -92,7 +96,7 @@ func Build(in Input) Status {
 		s.ObservedAt = &in.Snapshot.Begun
 	}
 	s.RunStatus = runStatus(in)
-	s.Abandonable, s.Reversed, s.Uncommitted = abandonable(in), in.State.Reversed, in.State.Uncommitted()
+	s.Reversed, s.Uncommitted, s.RecentPlans = in.State.Reversed, in.State.Uncommitted(), in.State.Results
 	s.Pausing = in.State.Paused && (s.RunStatus == Executing || s.RunStatus == Reverting)
 	s.Since = since(in, s.RunStatus)
 	for _, v := range in.Judgement.Verdicts {
@@ -111,6 +115,8 @@ func Build(in Input) Status {
 		lost.Lost, lost.Absent = true, in.State.Nodes[n.ID].Absent
 		s.Nodes = append(s.Nodes, lost)
 	}
+	in.table = commandTable(&in, replicas)
+	s.CommandTable, s.Abandonable = in.table, in.table.Get(commands.Abandon, "").Suggested
 	s.Soak, s.Drill = soakOf(in), drillOf(in)
 	detected := detect(&in)
 	s.Problems = fold(&in, detected)
@@ -140,6 +146,7 @@ func Build(in Input) Status {
 	s.describeApprovals(in)
 	s.describeSchedule(in)
 	s.stateRemedies()
+	s.suggestRemedies(&in)
 	s.Armed = armed(&in, s)
 	if in.State.Phase == cluster.Load && phases.MayDrill(in.State, in.Snapshot) {
 		s.LoadDrill = planner.DescribeLoadDrill(in.Config, in.Snapshot)

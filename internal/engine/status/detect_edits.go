@@ -94,17 +94,31 @@ func (p Problem) aboutEdits(in *Input) Problem {
 	return p.restoringFiles(in)
 }
 
-// restoringFiles asks for the recorded files of the problem's nodes.
+// restoringFiles asks for the recorded files of the problem's nodes. Each has its own, with its ID and addresses.
 func (p Problem) restoringFiles(in *Input) Problem {
-	action := "Restore the file of " + nodeList(*in, p.Nodes) + " before the next start: %s prints it. Disable the tool that changed it."
+	named := p.Nodes[:min(len(p.Nodes), namedAtOnce)]
+	file := func(id int32) *Act {
+		a := act("file", "Download the recorded file", cmdline.For(in.Name, "migrator node file --node %v", id))
+		if a.Node = fmt.Sprint(id); len(named) > 1 {
+			a.Label += " of " + nodeList(*in, []int32{id})
+		}
+		return a
+	}
+	var others []Remedy
+	for _, id := range named[1:] {
+		others = append(others, Problem{}.running("For "+nodeList(*in, []int32{id})+", %s prints its own file.", file(id)).remedy())
+	}
+	if more := p.Nodes[len(named):]; len(more) > 0 {
+		others = append(others, Remedy{Action: "Repeat that with the ID of each of " + nodeList(*in, more) + "."})
+	}
+	p.then = append(others, p.then...)
+	action := "Restore the file of " + nodeList(*in, named[:1]) + " before the next start: %s prints it. Disable the tool that changed it."
 	if in.State.Finished {
 		action = "Check that the change is intended before the node restarts. %s prints the recorded content."
 	} else if in.reverts() { // its approval may have recorded a faulty file
 		action += " If the edit repairs the node, keep it instead, and run `" + revertAct(in, phases.RevertTarget(in.State)).CLI + "` again."
 	}
-	file := act("file", "Download the recorded file", cmdline.For(in.Name, "migrator node file --node %v", p.Nodes[0]))
-	file.Node = fmt.Sprint(p.Nodes[0])
-	return p.running(action, file)
+	return p.running(action, file(named[0]))
 }
 
 // pendingRestarts names the nodes on which an accepted edit may not be effective yet.

@@ -43,5 +43,7 @@ func (p Problem) restartingFrozenLeader(in *Input, id int32) Problem {
 }
 
 func overrideAct(migration, gate string) *Act {
-	return act("accept", "Override", cmdline.For(migration, "migrator gate override --gate %v --reason REASON", gate))
+	a := act("accept", "Override", cmdline.For(migration, "migrator gate override --gate %v --reason REASON", gate))
+	a.Gate = gate
+	return a
 }

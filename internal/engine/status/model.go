@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/commands"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/diffgroup"
@@ -94,6 +95,10 @@ type Status struct {
 	ObservedAt    *time.Time         `json:"observed_at"`
 	Seq           uint64             `json:"seq"` // last journal entry
 
+	// CommandTable says which commands the service accepts now.
+	CommandTable commands.Table `json:"commands"`
+	// RecentPlans are the plans that were approved or have ended last, oldest first.
+	RecentPlans []record.PlanResult `json:"recent_plans,omitempty"`
 	// Unresolved are the reminders of faults that an operator has accepted, and that have not ended.
 	Unresolved []string `json:"unresolved,omitempty"`
 	// QuorumUnused is set while the brokers do not depend on the KRaft controllers.
@@ -253,6 +258,8 @@ type Plan struct {
 	Timing   string         `json:"timing,omitempty"` // its change window, and what happens if it overruns
 	Hold     *schedule.Hold `json:"hold,omitempty"`   // why an approval now would only schedule it
 	Steps    []StepView     `json:"steps"`
+	// Basis is set in a rejection that asks to review the plan, and is sent back with its approval.
+	Basis string `json:"basis,omitempty"`
 	// Restores is true if a node that exits after its change gets its previous state back.
 	Restores bool `json:"restores,omitempty"`
 	// BeyondGuide names the changes that Kafka's documentation does not prescribe.

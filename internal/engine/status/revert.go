@@ -71,7 +71,7 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 		return r.with(RevertInProgress, "it continues after the restoration and a retry")
 	case in.State.Phase == "" && in.Snapshot.Ended():
 		return r.with(RevertUnavailable, "the migration is past the point of no return")
-	case r.Software == "" && nothingBegun(in):
+	case r.Software == "" && in.Commands().NothingBegun():
 		return r.with(RevertUnavailable, "the migration has not begun")
 	case knownUnsafe:
 		return r.with(RevertUnsafe, truncateReason(r.Why))
@@ -101,13 +101,6 @@ func revertProgress(in *Input) string {
 		note += "; it is blocked and needs your action"
 	}
 	return note
-}
-
-func nothingBegun(in *Input) bool {
-	znode, read := in.Snapshot.Migration.Get()
-	noControllers := read && !znode.Present && in.Course.Adoption == nil
-	firstAttempt := in.State.Phase == cluster.Initial && in.State.Reached == "" && in.State.Attempt == 1
-	return noControllers && firstAttempt && in.State.Run == nil
 }
 
 // obstructed reports whether the state of the cluster makes the revert unsafe or puts it on hold.

@@ -16,15 +16,9 @@ func (s Status) RequestedRevert() cluster.Phase {
 	return s.Pause.RevertTo
 }
 
-// YieldsToRevert reports whether a plan is in progress that a revert can replace at its next safe
-// point. The removal of a broker must end first.
-func (s Status) YieldsToRevert() bool {
-	return s.RunStatus == Executing && s.Plan != nil && s.Plan.Name != plan.NodeRemove && s.Revert.Availability != RevertUnavailable
-}
-
 // RevertAwaitsStep reports that a revert can be planned when the current step has ended.
 func (s Status) RevertAwaitsStep() bool {
-	return s.YieldsToRevert() && s.Revert.Availability == RevertAfterStep
+	return s.RunStatus == Executing && s.Revert.Availability == RevertAfterStep
 }
 
 // mayReach is false if a revert to the target is known to be impossible.

@@ -1,7 +1,6 @@
 package status
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -63,7 +62,8 @@ type Act struct {
 	Node  string `json:"node,omitempty"` // of a node command: an ID, brokers, controllers or all
 
 	// To is the target of a revert, so that the dashboard opens the same plan as the command.
-	To cluster.Phase `json:"-"`
+	To   cluster.Phase `json:"-"`
+	Gate string        `json:"-"` // of an override
 }
 
 // Progress counts the completed work of a plan.
@@ -249,7 +249,12 @@ func describePaused(in Input) Story {
 	if in.State.Phase == cluster.Hybrid {
 		return Story{State: StoryPaused, Headline: "Paused in hybrid: the brokers run in two different modes.", Why: "the cluster should not stay in this phase", ToDo: "Resume or revert the migration.", Act: resume}
 	}
-	return Story{State: StoryPaused, Headline: fmt.Sprintf("Paused by %s since %s.", cmp.Or(truncateReason(in.State.PausedBy), "an operator"), formatClock(in.State.PausedAt)), ToDo: "Resume when you are ready.", Act: resume}
+	out := Story{State: StoryPaused, ToDo: "Resume when you are ready.", Act: resume}
+	out.Headline = fmt.Sprintf("Paused by %s since %s.", operator(in.State.PausedBy), formatClock(in.State.PausedAt))
+	if inSoakStep(&in) {
+		out.Why = "the soak continues to count, but no further step starts"
+	}
+	return out
 }
 
 // progressOf counts the nodes that the running plan restarts, or the steps of a revert.

@@ -7,8 +7,8 @@ import (
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
+	"migrator/internal/engine/commands"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/upgrade"
@@ -28,16 +28,6 @@ func (p Plan) Goal() string { return plan.Goal(p.Name, p.Phase) }
 // migration.
 func (p Plan) Final() bool {
 	return !p.Revert && catalog.Irreversible(p.Goal())
-}
-
-// Skippable returns the name of the current plan if it is optional and can be skipped, or "".
-func (s Status) Skippable() string {
-	for _, leg := range s.Journey {
-		if entry, _ := catalog.Named(leg.Plan); leg.State == "here" && entry.Optional && (s.Plan == nil || !s.Plan.Running || s.Abandonable) {
-			return leg.Plan
-		}
-	}
-	return ""
 }
 
 func upgradeOf(in Input) []Leg {
@@ -161,21 +151,13 @@ func isZooKeeperRetired(in Input) bool {
 	return in.State.Did(catalog.Retire) && !in.State.Completed[catalog.Retire].Skipped
 }
 
-// abandonable reports whether to offer `migrator migration abandon`, which applies to a plan that
-// does not continue automatically.
-func abandonable(in Input) bool {
-	step, _ := in.State.OpenStep()
-	stalled := in.State.Blocked != nil || step.Kind == plan.Watch
-	return stalled && in.Broken == "" && phases.WhyNotAbandon(in.State, in.Snapshot) == ""
-}
-
 // abandonAct returns the skip or abandon action to offer as an alternative to a retry, or nil.
 func abandonAct(in Input) *Act {
-	if !abandonable(in) {
+	if !in.table.Get(commands.Abandon, "").Suggested {
 		return nil
 	}
-	if entry, _ := catalog.Named(in.State.Run.Plan.Called()); entry.Optional && !in.State.Runs(plan.CleanupRole) {
-		return act("skip", "Skip this plan", cmdline.For(in.Name, "migrator migration skip --plan %v", entry.Name))
+	if skip := in.table.Targets(commands.Skip); len(skip) > 0 {
+		return act("skip", skip[0].Label, cmdline.For(in.Name, "migrator migration skip --plan %v", skip[0].On))
 	}
 	return act("abandon", "Abandon this plan", cmdline.For(in.Name, "migrator migration abandon"))
 }

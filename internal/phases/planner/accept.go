@@ -46,13 +46,23 @@ func BuildAccept(in Inputs, s record.State, edits map[int32]gates.Edit, stored C
 	return Built{Plan: p, Contents: b.Contents}, accepted, err
 }
 
+// CheckHarmless rejects an edit that endangers the migration.
+func CheckHarmless(m config.Migration, id int32, e gates.Edit) error {
+	if e.Harmless {
+		return nil
+	}
+	why := "it is missing or cannot be compared"
+	if len(e.Endangering) > 0 {
+		why = humanize.List(e.Endangering, maxNamedKeys) + " must not change during the migration"
+	}
+	n, _ := m.Node(id)
+	return fmt.Errorf("the properties file of %s cannot be accepted, because %s: %s prints the recorded content",
+		n.Name(), why, cmdline.For(m.Name, "migrator node file --node %v", id).Code())
+}
+
 func (b *acceptBuilder) accept(n config.Node, e gates.Edit) (record.Edit, error) {
-	if !e.Harmless {
-		why := "it is missing or cannot be compared"
-		if len(e.Endangering) > 0 {
-			why = humanize.List(e.Endangering, maxNamedKeys) + " must not change during the migration"
-		}
-		return record.Edit{}, fmt.Errorf("the properties file of %s cannot be accepted, because %s: %s prints the recorded content", n.Name(), why, cmdline.For(b.In.Migration.Name, "migrator node file --node %v", n.ID).Code())
+	if err := CheckHarmless(b.In.Migration, n.ID, e); err != nil {
+		return record.Edit{}, err
 	}
 	file, _ := b.In.Snapshot.Files[n.ID].Get()
 	before, err := b.stored(e.Before)

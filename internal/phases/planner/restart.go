@@ -49,6 +49,25 @@ func BuildRestart(in Inputs, s record.State, ids []int32, stored Contents) (Buil
 	return Built{Plan: p, Contents: b.Contents}, err
 }
 
+// CheckRestart repeats the checks of BuildRestart that parse no file, so that a status can afford them.
+func CheckRestart(in Inputs, s record.State, ids []int32) error {
+	b, expected := Builder{In: in}, s.Expected()
+	_, err := b.dualWriting()
+	for _, id := range ids {
+		if err == nil {
+			_, _, err = b.acceptedFile(id, expected)
+		}
+	}
+	return err
+}
+
+// EditedError is the refusal to restart a node whose file has an edit that was not accepted.
+type EditedError struct{ Node cluster.Node }
+
+func (e *EditedError) Error() string {
+	return "the properties file of " + e.Node.Name() + " was edited"
+}
+
 // restartWithFlag restarts all controllers that run with migration disabled, because the alarm
 // holds every other step until none is left.
 func (b *Builder) restartWithFlag(ids []int32) error {
@@ -61,7 +80,7 @@ func (b *Builder) restartWithFlag(ids []int32) error {
 
 // restartIntoMigration gives a broker the file and the Kafka version of the plan load.
 func (b *Builder) restartIntoMigration(id int32, s record.State) error {
-	n, file, err := b.acceptedFile(id, s)
+	n, file, err := b.acceptedFile(id, s.Expected())
 	switch {
 	case err != nil:
 		return err
@@ -138,7 +157,7 @@ func (b *Builder) dualWriting() (bool, error) {
 
 // restartable returns the mode in which a node runs and would start again.
 func (b *Builder) restartable(id int32, s record.State) (config.Node, cluster.Mode, error) {
-	n, file, err := b.acceptedFile(id, s)
+	n, file, err := b.acceptedFile(id, s.Expected())
 	mode, _ := b.In.Snapshot.Mode(n.Node).Get()
 	switch {
 	case err != nil:
@@ -157,10 +176,10 @@ func wrongMode(n config.Node, running cluster.Mode) error {
 }
 
 // acceptedFile returns the file of a responding node, unless it has an edit that needs acceptance.
-func (b *Builder) acceptedFile(id int32, s record.State) (n config.Node, file facts.File, err error) {
+func (b *Builder) acceptedFile(id int32, recorded map[int32]string) (n config.Node, file facts.File, err error) {
 	n, listed := b.In.Migration.Node(id)
 	file, read := b.In.Snapshot.Files[id].Get()
-	expected, watched := s.Expected()[id]
+	expected, watched := recorded[id]
 	switch {
 	case !listed:
 		err = fmt.Errorf("node %d is not in migrations.yaml, or is lost", id)
@@ -169,7 +188,7 @@ func (b *Builder) acceptedFile(id int32, s record.State) (n config.Node, file fa
 	case !read:
 		err = fmt.Errorf("%s of %s cannot be read: %s", n.Properties, n.Name(), b.In.Snapshot.Files[id].Cause())
 	case watched && file.SHA256 != expected:
-		err = fmt.Errorf("the properties file of %s was edited: run %s first", n.Name(), cmdline.For(b.In.Migration.Name, "migrator node accept").Code())
+		err = &EditedError{n.Node}
 	}
 	return n, file, err
 }

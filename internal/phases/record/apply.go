@@ -24,6 +24,8 @@ func Apply(s State, e Event) (State, error) {
 	if err := next.apply(e); err != nil {
 		return s, fmt.Errorf("journal entry %d (%s): %w", e.Seq, e.Kind, err)
 	}
+	next.noteDecision(s, e)
+	next.notePlanResult(s, e)
 	if !next.UnusedApproval().Irreversible {
 		next.Watched = Soak{}
 	}

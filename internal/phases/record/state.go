@@ -42,6 +42,10 @@ type State struct {
 	CanaryTopic bool
 	Canary      map[string]Canary // by run
 
+	// Decisions and Results are the most recent ones, oldest first.
+	Decisions []Decision
+	Results   []PlanResult
+
 	Short    map[string]int
 	Accepted []gates.Acceptance
 	// Allowed are the repairs that an operator has approved, as changes.ID.
@@ -148,6 +152,7 @@ func (s State) clone() State {
 	s.Short = maps.Clone(s.Short)
 	s.Accepted, s.Allowed = slices.Clone(s.Accepted), slices.Clone(s.Allowed)
 	s.Rehearsals = slices.Clone(s.Rehearsals)
+	s.Decisions, s.Results = slices.Clone(s.Decisions), slices.Clone(s.Results)
 	s.Drills = slices.Clone(s.Drills)
 	s.Canary = maps.Clone(s.Canary)
 	s.Down = maps.Clone(s.Down)
@@ -268,3 +273,14 @@ func (s State) Starts() []plan.Action {
 // HookedNodes are nodes whose hook before_node ran and whose after_node has not
 // succeeded since, sorted.
 func (s State) HookedNodes() []int32 { return s.Nodes.Where(func(n Node) bool { return n.Hooked }) }
+
+// TookSeconds returns the measured durations of each kind of step, for a plan's estimates.
+func (s State) TookSeconds() map[plan.StepKind][]float64 {
+	out := map[plan.StepKind][]float64{}
+	for kind, list := range s.Took {
+		for _, d := range list {
+			out[kind] = append(out[kind], d.Seconds())
+		}
+	}
+	return out
+}

@@ -29,6 +29,7 @@ const (
 	RuleProgress     Rule = "progress" // the step completes after a repair
 	RuleLeaders      Rule = "leaders"  // no partition has two leaders
 	RuleLogins       Rule = "logins"   // no node is restarted into the loss of its SCRAM credentials
+	RuleCommands     Rule = "commands" // the service accepts exactly the commands that it publishes, and none from an old page
 	RuleAdvice       Rule = "advice"   // after a repair, the advice of the status leads to the end
 )
 

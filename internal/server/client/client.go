@@ -96,6 +96,7 @@ func checkRedirect(next *http.Request, via []*http.Request) error {
 // Command is an order with its particulars.
 type Command struct {
 	Digest    string           `json:"digest"`
+	Basis     string           `json:"basis,omitempty"`
 	Confirm   string           `json:"confirm"`
 	Accept    string           `json:"accept"`
 	Skip      string           `json:"skip,omitempty"`
@@ -308,6 +309,7 @@ func (c *Client) refusal(answer *http.Response) error {
 		Exit   int          `json:"exit"`
 		Plan   *status.Plan `json:"plan"`
 		Paused bool         `json:"paused"`
+		Field  string       `json:"field"`
 	}
 	if json.Unmarshal(text, &p) != nil || p.Code == "" {
 		return &UnreachableError{Server: c.server, Cause: fmt.Errorf("the server is not a migrator service: HTTP %s", answer.Status)}
@@ -315,6 +317,9 @@ func (c *Client) refusal(answer *http.Response) error {
 	c.checkRelease(answer)
 	if p.Code == routingCode {
 		p.Detail = c.describeMissingRoute(answer)
+	}
+	if p.Field != "" { // each has a flag of the same name
+		p.Detail += " (--" + p.Field + ")"
 	}
 	return &Refusal{Code: p.Code, Exit: p.Exit, Message: p.Detail, Plan: p.Plan, Paused: p.Paused}
 }

@@ -38,6 +38,8 @@ func pageDenial(c echo.Context, shown *status.Status) string {
 		return p.Approve
 	case "/back":
 		return p.Revert
+	case "/abandon":
+		return p.Restricted
 	default:
 		return p.Command
 	}

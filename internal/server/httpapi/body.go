@@ -18,9 +18,9 @@ import (
 func formFieldsOf(route string) []string {
 	switch route {
 	case fleetPath + "/advance":
-		return []string{"actor", "at", "confirm.NAME", "digest.NAME"}
+		return []string{"actor", "at", "basis.NAME", "confirm.NAME", "digest.NAME", "wave"}
 	case fleetPath + "/pause", fleetPath + "/resume", fleetPath + "/withdraw":
-		return []string{"actor", "wave"}
+		return []string{"actor", "basis.NAME", "wave"}
 	}
 	return slices.Sorted(maps.Keys(new(order).formFields()))
 }
@@ -36,7 +36,9 @@ func formTime(c echo.Context) (time.Time, error) {
 			return t, nil
 		}
 	}
-	return time.Time{}, usage("the start time %.40q is invalid; nothing was executed. Write a time in UTC, such as 2027-01-09T21:00", text)
+	p := usage("the start time %.40q is invalid; nothing was executed. Write a time in UTC, such as 2027-01-09T21:00", text)
+	p.Field = "at"
+	return time.Time{}, p
 }
 
 // decodeBody leaves into unchanged if the body is empty.

@@ -6,7 +6,6 @@ import (
 	"mime"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 
@@ -55,9 +54,7 @@ type order struct {
 	Actor     string           `json:"actor" description:"the operator's name, if the service has no individual users"`
 	To        string           `json:"to" description:"revert: load, initial or software; pause: the revert to offer at the next safe point"`
 	Rehearsal *gates.Rehearsal `json:"rehearsal" description:"rehearsal: the summary of a successful rehearsal's evidence; migrator migration rehearsal add fills it in"`
-	// Stopped is since when, in milliseconds of 1970, the block has been that a retry is
-	// for: one that came since was read by nobody. Empty: whatever blocks.
-	Stopped string `json:"stopped" description:"retry: the time of the block to retry, in Unix milliseconds; a later block is not retried"`
+	Basis     string           `json:"basis" description:"from the command's row in the status, or from a previewed plan; rejects an outdated command"`
 
 	page string // the page whose form this is
 }
@@ -74,10 +71,10 @@ func (s *Server) command(verb orchestrate.Verb) migrationHandler {
 		ctx, cancel := s.bounded(c.Request().Context(), commandLimit)
 		defer cancel()
 		before := m.Status()
-		if err := unread(before, o); err != nil {
-			return err
-		}
-		err = m.Do(ctx, orchestrate.Command{Verb: verb, Actor: actor(c, o), From: from(c), Role: callerOf(c).role, Grant: callerOf(c).grant, Digest: o.Digest, Confirm: o.Confirm, Accept: o.Accept, Skip: o.Skip, Reason: o.Reason, Kind: o.Kind, Node: o.Node, Nodes: o.Nodes, To: cluster.Phase(o.To), Rehearsal: o.Rehearsal, At: o.At})
+		err = m.Do(ctx, orchestrate.Command{Verb: verb, Basis: o.Basis,
+			Actor: actor(c, o), From: from(c), Role: callerOf(c).role, Grant: callerOf(c).grant,
+			Digest: o.Digest, Confirm: o.Confirm, Accept: o.Accept, Skip: o.Skip, Reason: o.Reason,
+			Kind: o.Kind, Node: o.Node, Nodes: o.Nodes, To: cluster.Phase(o.To), Rehearsal: o.Rehearsal, At: o.At})
 		if err != nil {
 			return err
 		}
@@ -100,13 +97,17 @@ func (s *Server) command(verb orchestrate.Verb) migrationHandler {
 	}
 }
 
-// typed: who stops a controller from the page types the migration's name. A command
-// line and its scripts have named it already.
+// typed requires more than a click for a drill or an abandonment. A command line has been typed already.
 func typed(verb orchestrate.Verb, name string, o order) error {
-	if verb != orchestrate.Drill || o.page == "" || o.Confirm == name {
-		return nil
+	switch {
+	case o.page == "":
+	case verb == orchestrate.Drill && o.Confirm != name:
+		detail := fmt.Sprintf("type %s to confirm stopping its active controller; nothing was changed", name)
+		return &problem{Status: http.StatusUnprocessableEntity, Code: "confirm", Exit: 3, Field: "confirm", Detail: detail}
+	case verb == orchestrate.Abandon && strings.TrimSpace(o.Reason) == "":
+		return &problem{Status: http.StatusBadRequest, Code: "no-reason", Exit: 2, Field: "reason", Detail: "say why you abandon the plan"}
 	}
-	return &problem{Status: http.StatusUnprocessableEntity, Code: "confirm", Exit: 3, Detail: fmt.Sprintf("type %s to confirm stopping its active controller; nothing was changed", name)}
+	return nil
 }
 
 // next is the page after a form: the live one shows what was begun, and the checks
@@ -116,14 +117,6 @@ func (o order) next() string {
 		return o.page
 	}
 	return "/"
-}
-
-// unread refuses a retry, or its second click, for another block than there is now.
-func unread(now status.Status, o order) error {
-	if o.Stopped == "" || now.Blocked != nil && strconv.FormatInt(now.Blocked.At.UnixMilli(), 10) == o.Stopped {
-		return nil
-	}
-	return &problem{Status: http.StatusConflict, Code: "other-block", Exit: 4, Detail: "this block was already retried, or the migration is now blocked for a different reason: check the status first"}
 }
 
 // bounded ends with the request, the limit, or the server.
@@ -205,7 +198,7 @@ func isForm(c echo.Context) bool {
 // this table, so that a field that is read cannot be rejected as unknown.
 func (o *order) formFields() map[string]*string {
 	return map[string]*string{"accept": &o.Accept, "actor": &o.Actor, "confirm": &o.Confirm, "digest": &o.Digest, "kind": &o.Kind, "node": &o.Nodes,
-		"page": &o.page, "reason": &o.Reason, "skip": &o.Skip, "stopped": &o.Stopped, "to": &o.To,
+		"page": &o.page, "reason": &o.Reason, "skip": &o.Skip, "basis": &o.Basis, "to": &o.To,
 		"at": new(string), // formTime parses it
 		"id": new(string), // the node whose page shows a rejection
 	}

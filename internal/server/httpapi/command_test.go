@@ -160,7 +160,8 @@ func TestARefusedFormShowsWhyOnThePage(t *testing.T) {
 		return &orchestrate.Refusal{Code: "stale-digest", Exit: 4, Message: "digest d0 is <old>"}
 	}
 	w := post(newServer(t, m, nil), advancePath, "digest=d0", func(r *http.Request) { r.Header.Set("Content-Type", "application/x-www-form-urlencoded") })
-	if w.Code != http.StatusConflict || !strings.Contains(w.Body.String(), "digest d0 is &lt;old&gt;") || !strings.Contains(w.Body.String(), `id="banner"`) {
+	page := w.Body.String()
+	if w.Code != http.StatusConflict || !strings.Contains(page, "Digest d0 is &lt;old&gt;") || !strings.Contains(page, `id="banner"`) {
 		t.Errorf("HTTP %d:\n%s", w.Code, w.Body)
 	}
 }
@@ -201,12 +202,12 @@ func TestARetryAnswersAsSoonAsItIsBlockedAgain(t *testing.T) {
 	})
 }
 
-// A second click on Retry would answer for a block that nobody has read.
-func TestARetryIsForTheBlockThatWasRead(t *testing.T) {
+func TestCommand_PassesItsBasisToTheEngine(t *testing.T) {
 	m := waiting()
-	m.now.RunStatus, m.now.Blocked = status.Blocked, &status.Reason{What: "broker 2 died", At: epoch}
-	w := post(newServer(t, m, nil), "/api/v1/migrations/payments/retry", `{"stopped":"17"}`, nil)
-	if p := problemIn(t, w); w.Code != http.StatusConflict || p.Code != "other-block" || len(m.commands()) > 0 {
-		t.Errorf("HTTP %d %+v, commands %v", w.Code, p, m.commands())
+	s := newServer(t, m, nil)
+	post(s, "/api/v1/migrations/payments/resume", `{"basis":"17-ab"}`, nil)
+	submit(s, "resume", url.Values{"basis": {"18-cd"}})
+	if got := m.commands(); len(got) != 2 || got[0].Basis != "17-ab" || got[1].Basis != "18-cd" {
+		t.Errorf("got %+v", got)
 	}
 }

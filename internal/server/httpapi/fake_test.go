@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
@@ -127,9 +128,21 @@ var epoch = time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
 func waiting() *stub {
 	phase, at := cluster.Initial, epoch
 	return &stub{now: status.Status{Name: "payments", Edition: 1, Phase: &phase, RunStatus: status.NeedsApproval, Headline: "the plan load is ready", Seq: 7, ObservedAt: &at,
-		Story: status.Story{State: status.StoryYourTurn, Act: &status.Act{Verb: "advance"}},
-		Gates: []status.Gate{}, Nodes: []status.Node{}, Plan: &status.Plan{Phase: cluster.Load, Digest: "d1", Approval: true,
+		Story:        status.Story{State: status.StoryYourTurn, Act: &status.Act{Verb: "advance"}},
+		CommandTable: commands.Table{{Name: commands.Approve, Possible: true, Suggested: true, Label: "Review the plan", Basis: "7"}},
+		Gates:        []status.Gate{}, Nodes: []status.Node{}, Plan: &status.Plan{Phase: cluster.Load, Digest: "d1", Approval: true,
 			Steps: []status.StepView{{Step: plan.Step{ID: "roll-broker-1", Kind: plan.Roll, Sentence: "restart broker 1", Batch: []int32{1}}, State: "planned"}}}}}
+}
+
+// offeringFinalize is waiting with an irreversible plan.
+func offeringFinalize() *stub {
+	m := waiting()
+	m.now.Plan.Phase, m.now.CommandTable[0].Approver = cluster.Finalize, true
+	return m
+}
+
+func (s *stub) allow(name commands.Name, on string) {
+	s.now.CommandTable = append(s.now.CommandTable, commands.Command{Name: name, On: on, Possible: true})
 }
 
 func newServer(t *testing.T, m *stub, change func(*Options)) *Server {

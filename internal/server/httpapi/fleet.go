@@ -23,7 +23,7 @@ type waveQuery struct {
 }
 
 func (s *Server) fleetOperations() []operation {
-	form := []int{http.StatusSeeOther, http.StatusUnprocessableEntity}
+	form := []int{http.StatusUnprocessableEntity}
 	out := []operation{
 		{http.MethodGet, fleetPath, "get the waves, the clusters that hold others, and the calendar of the next seven days", s.fleet, struct{}{}, waves.Fleet{}, "", "getFleet", []int{304}},
 		{http.MethodGet, fleetPath + "/plans", "review the plans that need approval, grouped by their changes", s.fleetPlans, waveQuery{}, waves.Review{}, "", "getFleetPlans", []int{304, 400}},
@@ -50,15 +50,38 @@ func (s *Server) fleetPlans(c echo.Context) error {
 }
 
 func (s *Server) reviewPage(c echo.Context) error {
-	wave, clusters, err := s.requestedWave(c)
+	page, err := s.review(c)
 	if err != nil {
 		return err
+	}
+	return s.drawPage(c, http.StatusOK, "review-page", page, nil)
+}
+
+// answerFleetForm shows the cluster list. A rejected approval gets its review again, with the submitted values.
+func (s *Server) answerFleetForm(c echo.Context, code int, notice *web.Notice, results *waves.Results) error {
+	if code == http.StatusOK || c.Path() != fleetPath+"/advance" {
+		list := s.clusterList(c)
+		list.Answer(notice, results)
+		return s.drawPage(c, code, "all-page", list, nil)
+	}
+	page, err := s.review(c)
+	if err != nil {
+		return err
+	}
+	page.Answer(notice, results)
+	return s.drawPage(c, code, "review-page", page, nil)
+}
+
+func (s *Server) review(c echo.Context) (*web.ReviewPage, error) {
+	wave, clusters, err := s.requestedWave(c)
+	if err != nil {
+		return nil, err
 	}
 	denied := map[string]string{}
 	for _, cluster := range clusters {
 		denied[cluster.Name] = permissionsOf(c, &cluster).Approve
 	}
-	return s.drawPage(c, http.StatusOK, "review-page", new(web.NewReviewPage(wave, waves.NewReview(clusters), denied)), nil)
+	return new(web.NewReviewPage(wave, waves.NewReview(clusters), denied)), nil
 }
 
 // requestedWave reads the wave from the query or the form.

@@ -11,15 +11,16 @@ import (
 
 	"github.com/labstack/echo/v4"
 
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/orchestrate"
-	"migrator/internal/engine/status"
 	"migrator/internal/engine/status/waves"
 	"migrator/web"
 )
 
 type fleetSelection struct {
-	Wave  int    `json:"wave" description:"the wave; 0 or none means all clusters"`
-	Actor string `json:"actor" description:"the operator's name, if the service has no individual users"`
+	Wave  int               `json:"wave" description:"the wave; 0 or none means all clusters"`
+	Actor string            `json:"actor" description:"the operator's name, if the service has no individual users"`
+	Bases map[string]string `json:"bases" description:"by cluster, the basis of its row; with any, the command changes no other cluster"`
 }
 
 type fleetApproval struct {
@@ -32,13 +33,14 @@ type fleetApproval struct {
 type addressed struct {
 	name string
 	orchestrate.Command
+	unseen bool // the operator has seen the command apply only to other clusters
 }
 
 // commandFleet sends pause, resume or withdraw to a wave or all clusters.
 func (s *Server) commandFleet(verb orchestrate.Verb) echo.HandlerFunc {
 	return func(c echo.Context) error {
 		wave, err := waveNumber(c)
-		selection := fleetSelection{wave, c.FormValue("actor")}
+		selection := fleetSelection{wave, c.FormValue("actor"), namedFields(c, "basis")}
 		if err == nil && !isForm(c) {
 			err = decodeBody(c, &selection)
 		}
@@ -49,24 +51,12 @@ func (s *Server) commandFleet(verb orchestrate.Verb) echo.HandlerFunc {
 		if err != nil {
 			return err
 		}
-		var commands []addressed
+		var all []addressed
 		for _, cluster := range clusters {
-			if appliesTo(verb, cluster) {
-				commands = append(commands, addressed{cluster.Name, orchestrate.Command{Verb: verb}})
-			}
+			basis, shown := selection.Bases[cluster.Name]
+			all = append(all, addressed{cluster.Name, orchestrate.Command{Verb: verb, Basis: basis}, !shown && len(selection.Bases) > 0})
 		}
-		return s.dispatch(c, selection.Actor, commands)
-	}
-}
-
-func appliesTo(verb orchestrate.Verb, s status.Status) bool {
-	switch verb {
-	case orchestrate.Resume:
-		return s.Pause != nil
-	case orchestrate.Withdraw:
-		return waves.Withdrawable(s)
-	default:
-		return s.RunStatus != status.Finished
+		return s.dispatch(c, selection.Actor, all)
 	}
 }
 
@@ -78,19 +68,20 @@ func (s *Server) approveFleet(c echo.Context) error {
 	if len(approval.Plans) == 0 {
 		return usage("no plan is selected; nothing was approved. Specify the name and the digest of each reviewed plan")
 	}
-	var commands []addressed
+	var approvals []addressed
 	for _, p := range approval.Plans {
 		switch _, known := s.service.Machine(p.Name); {
 		case !known:
 			return usage("%v; nothing was approved", unknownName(p.Name))
 		case p.Digest == "":
 			return usage("the approval for %s has no digest; nothing was approved", p.Name)
-		case slices.ContainsFunc(commands, func(a addressed) bool { return a.name == p.Name }):
+		case slices.ContainsFunc(approvals, func(a addressed) bool { return a.name == p.Name }):
 			return usage("%s is listed more than once; nothing was approved", p.Name)
 		}
-		commands = append(commands, addressed{p.Name, orchestrate.Command{Verb: orchestrate.Advance, Digest: p.Digest, Confirm: p.Confirm, At: approval.At}})
+		command := orchestrate.Command{Verb: orchestrate.Advance, Digest: p.Digest, Basis: p.Basis, Confirm: p.Confirm, At: approval.At}
+		approvals = append(approvals, addressed{p.Name, command, false})
 	}
-	return s.dispatch(c, approval.Actor, commands)
+	return s.dispatch(c, approval.Actor, approvals)
 }
 
 func readFleetApproval(c echo.Context) (out fleetApproval, err error) {
@@ -99,24 +90,35 @@ func readFleetApproval(c echo.Context) (out fleetApproval, err error) {
 		return out, err
 	}
 	form := c.Request().PostForm
-	for _, field := range slices.Sorted(maps.Keys(form)) {
-		if name, ok := strings.CutPrefix(field, "digest."); ok {
-			out.Plans = append(out.Plans, waves.Approval{Name: name, Digest: form.Get(field), Confirm: strings.TrimSpace(form.Get("confirm." + name))})
-		}
+	digests := namedFields(c, "digest")
+	for _, name := range slices.Sorted(maps.Keys(digests)) {
+		confirm := strings.TrimSpace(form.Get("confirm." + name))
+		out.Plans = append(out.Plans, waves.Approval{Name: name, Digest: digests[name], Basis: form.Get("basis." + name), Confirm: confirm})
 	}
 	out.Actor = form.Get("actor")
 	out.At, err = formTime(c)
 	return out, err
 }
 
+// namedFields returns the form's fields KIND.NAME by cluster.
+func namedFields(c echo.Context, kind string) map[string]string {
+	values := map[string]string{}
+	for field := range c.Request().PostForm {
+		if name, ok := strings.CutPrefix(field, kind+"."); ok {
+			values[name] = c.Request().PostForm.Get(field)
+		}
+	}
+	return values
+}
+
 // dispatch sends all commands at once, so that a stuck migration delays no other. Each
 // migration applies its own rules. A closed browser tab does not cancel half of a pause.
-func (s *Server) dispatch(c echo.Context, claimedActor string, commands []addressed) error {
+func (s *Server) dispatch(c echo.Context, claimedActor string, all []addressed) error {
 	ctx, cancel := s.bounded(context.WithoutCancel(c.Request().Context()), commandLimit)
 	defer cancel()
-	each := make([]waves.Result, len(commands))
+	each := make([]waves.Result, len(all))
 	var wg sync.WaitGroup
-	for i, a := range commands {
+	for i, a := range all {
 		a.Fleet, a.Actor, a.From, a.Role, a.Grant = true, actor(c, order{Actor: claimedActor}), from(c), callerOf(c).role, callerOf(c).grant
 		wg.Go(func() { each[i] = s.deliver(ctx, a) })
 	}
@@ -125,9 +127,10 @@ func (s *Server) dispatch(c echo.Context, claimedActor string, commands []addres
 	case !isForm(c):
 		return c.JSON(http.StatusOK, results)
 	case results.Failed > 0:
-		return s.drawPage(c, http.StatusUnprocessableEntity, "results-page", new(web.NewResultsPage(results)), nil)
+		return s.answerFleetForm(c, http.StatusUnprocessableEntity, &web.Notice{Values: c.Request().PostForm}, &results)
+	default:
+		return s.answerFleetForm(c, http.StatusOK, nil, &results)
 	}
-	return s.redirect(c, http.StatusSeeOther, "/all")
 }
 
 func (s *Server) deliver(ctx context.Context, a addressed) waves.Result {
@@ -135,10 +138,22 @@ func (s *Server) deliver(ctx context.Context, a addressed) waves.Result {
 	if !ok {
 		return failure(a.name, unknownName(a.name))
 	}
-	if why, found := waves.Objection(m.Status()); a.Verb == orchestrate.Advance && found {
+	before := m.Status()
+	row := before.Command(a.Row())
+	if why, found := waves.Objection(before); a.Verb == orchestrate.Advance && found {
 		return failure(a.name, &problem{Code: "unhealthy", Detail: why + " Review this cluster individually."})
 	}
-	if err := m.Do(ctx, a.Command); err != nil {
+	if a.unseen && row.Possible {
+		return failure(a.name, &problem{Code: "outdated", Detail: "the command did not apply to this cluster when you saw it. " + before.Armed})
+	}
+	err := m.Do(ctx, a.Command)
+	if err != nil {
+		row.Code, row.WhyNot = problemOf(err).Code, problemOf(err).Detail
+	}
+	switch {
+	case a.Verb != orchestrate.Advance && slices.Contains([]string{commands.AlreadyDone, "finished", "nothing-pending"}, row.Code):
+		return waves.Result{Name: a.name, Outcome: waves.Unchanged, Detail: row.WhyNot}
+	case err != nil:
 		return failure(a.name, problemOf(err))
 	}
 	now := m.Status()

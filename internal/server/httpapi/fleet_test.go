@@ -118,7 +118,7 @@ func TestFleet_EachClusterAnswersForItself(t *testing.T) {
 		}
 		f.expect("operator", "pause", fleetSelection{Wave: 1}, "a paused", "b paused")
 		f.expect("operator", "advance", approval, "a rejected paused", "b rejected paused", "c scheduled")
-		f.expect("operator", "resume", fleetSelection{}, "a resumed", "b resumed")
+		f.expect("operator", "resume", fleetSelection{}, "a resumed", "b resumed", "c unchanged")
 
 		approval.Plans[1].Digest = approval.Plans[0].Digest
 		f.expect("operator", "advance", approval, "a started", "b rejected stale-digest", "c rejected scheduled")
@@ -142,8 +142,8 @@ func TestFleetWithdraw_LeavesTheWaveApprovable(t *testing.T) {
 		if page := getPageAs(f.Server, "/all", f.tokens["operator"]); !strings.Contains(page, ">Withdraw 2 approvals<") {
 			f.t.Errorf("no button in %s", page)
 		}
-		f.expect("operator", "withdraw", fleetSelection{}, "a withdrawn", "b withdrawn")
-		f.expect("operator", "withdraw", fleetSelection{})
+		f.expect("operator", "withdraw", fleetSelection{}, "a withdrawn", "b withdrawn", "c unchanged")
+		f.expect("operator", "withdraw", fleetSelection{}, "a unchanged", "b unchanged", "c unchanged")
 		time.Sleep(time.Until(approval.At) + 10*time.Second)
 		f.expect("operator", "advance", f.review(), "a started", "b started", "c scheduled")
 	})
@@ -179,8 +179,8 @@ func TestFleet_FinalizeNeedsTheRoleEachNameAndTwoApprovers(t *testing.T) {
 		approval.Plans[1].Confirm = "b"
 		f.expect("second", "advance", approval, "a started", "b approval-pending", "c rejected confirm")
 		f.await("a", func(s status.Status) bool { return !s.Uncommitted })
-		f.expect("operator", "withdraw", fleetSelection{}, "b rejected role")
-		f.expect("first", "withdraw", fleetSelection{}, "b withdrawn")
+		f.expect("operator", "withdraw", fleetSelection{}, "a unchanged", "b rejected role", "c unchanged")
+		f.expect("first", "withdraw", fleetSelection{}, "a unchanged", "b withdrawn", "c unchanged")
 	})
 }
 

@@ -26,10 +26,14 @@ func (s *Server) index(c echo.Context) error {
 }
 
 func (s *Server) all(c echo.Context) error {
+	return s.drawPage(c, http.StatusOK, "all-page", s.clusterList(c), nil)
+}
+
+func (s *Server) clusterList(c echo.Context) *web.ClusterListPage {
 	page := web.NewClusterListPage(s.statuses(), web.ClusterFilter{State: c.QueryParam("show"), Search: c.QueryParam("search")}, s.opts.Now())
 	page.Barred = permissionsOf(c, nil).Command
 	page.AddKRaftClusters(s.opts.Quorums(), s.opts.Now())
-	return s.drawPage(c, http.StatusOK, "all-page", &page, nil)
+	return &page
 }
 
 // fragment is the page's live regions alone, for the script to swap in.
@@ -54,13 +58,13 @@ func (s *Server) live(c echo.Context, draw renderer) error {
 // reader is what a page depends on beside the statuses.
 type reader struct {
 	web.Reader
-	barred, barredApproval string
+	denials web.Denials
 }
 
 func (s *Server) readerOf(c echo.Context, shown *status.Status) reader {
 	var r reader
 	permissions := permissionsOf(c, shown)
-	r.barred, r.barredApproval = permissions.Command, permissions.Approve
+	r.denials = web.Denials{Any: permissions.Command, Restricted: permissions.Restricted, Approval: permissions.Approve}
 	r.Names, r.CanLogOut = s.service.Names(), s.sessions.of(c.Request()) != nil
 	if who := callerOf(c); who.role != "" {
 		r.User = fmt.Sprintf("%s (%s)", who.name, who.role)
@@ -84,7 +88,7 @@ func (s *Server) drawn(draw renderer, shown *status.Status, r reader, notice *we
 		}
 	}
 	view := web.NewView(shown, recent, notice, s.opts.Now())
-	view.Bar(r.barred, r.barredApproval)
+	view.Bar(r.denials)
 	view.SetReader(r.Reader)
 	var out bytes.Buffer
 	err := draw(&out, view)
@@ -96,10 +100,7 @@ func (s *Server) refusedPage(c echo.Context, p *problem) bool {
 	if _, ok := s.service.Machine(c.Param("name")); !ok {
 		return false
 	}
-	notice := web.Refused(p.Code, p.Detail)
-	if p.Paused {
-		notice.Title = "The revert has not started yet. The migration is paused for it."
-	}
+	notice := noticeOf(c, p)
 	var err error
 	if v, ok := s.views()[c.FormValue("page")]; ok {
 		err = s.drawView(c, p.Status, v, notice)
@@ -111,6 +112,16 @@ func (s *Server) refusedPage(c echo.Context, p *problem) bool {
 		return c.Response().Committed
 	}
 	return true
+}
+
+// noticeOf keeps the values of the rejected form.
+func noticeOf(c echo.Context, p *problem) *web.Notice {
+	notice := web.Refused(p.Code, p.Detail)
+	if p.Paused {
+		notice.Title = "The revert has not started yet. The migration is paused for it."
+	}
+	notice.Field, notice.Values = p.Field, c.Request().PostForm
+	return notice
 }
 
 // forReading says that a person's browser asked for a page.

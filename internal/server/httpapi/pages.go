@@ -29,7 +29,7 @@ type framed interface{ SetReader(web.Reader) }
 // on that page.
 func (s *Server) views() map[string]view {
 	return map[string]view{"/checks": s.checksView, "/nodes": s.nodesView, "/node": s.nodeView, "/plan": s.planView,
-		"/journal": s.journalView, "/back": s.revertView, "/drill": s.drillView,
+		"/journal": s.journalView, "/back": s.revertView, "/drill": s.drillView, "/abandon": s.abandonView,
 		"/change": s.nodePlanView, "/preflight": s.checksView, "/report": s.reportView}
 }
 
@@ -83,7 +83,8 @@ func pagePath(c echo.Context) string {
 }
 
 func (s *Server) checksView(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	return "checks-page", new(web.NewChecksPage(m.Status(), pagePath(c), m.Facts().Preflight, n, s.opts.Now())), nil
+	page := web.NewChecksPage(m.Status(), pagePath(c), c.FormValue("accept"), m.Facts().Preflight, n, s.opts.Now())
+	return "checks-page", &page, nil
 }
 
 func (s *Server) reportView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
@@ -103,6 +104,10 @@ func (s *Server) planView(c echo.Context, m Machine, n *web.Notice) (string, fra
 func (s *Server) drillView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	page := web.NewDrillPage(m.Status(), n, s.opts.Now())
 	return "drill-page", &page, nil
+}
+
+func (s *Server) abandonView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+	return "abandon-page", new(web.NewAbandonPage(m.Status(), n, s.opts.Now())), nil
 }
 
 func (s *Server) nodesView(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -64,7 +65,7 @@ func TestForm_RejectionIsShownOnItsPage(t *testing.T) {
 	m.do = fakeRevert
 	s := newServer(t, m, nil)
 	code, _, body := submit(s, "revert", url.Values{"page": {"/back"}, "to": {"load"}, "digest": {"old"}, "confirm": {"payments"}})
-	for _, part := range []string{"read it again", "payments: Revert</title>", `name="to" value="load"`, `name="digest" value="5d1c"`} {
+	for _, part := range []string{"Read it again", "payments: Revert</title>", `name="to" value="load"`, `name="digest" value="5d1c"`} {
 		if code != http.StatusConflict || !strings.Contains(body, part) {
 			t.Errorf("HTTP %d without %q:\n%s", code, part, body)
 		}
@@ -81,6 +82,7 @@ func TestForm_RejectionIsShownOnItsPage(t *testing.T) {
 func TestNodePage_OffersOverrideForLostBroker(t *testing.T) {
 	m, off := waiting(), false
 	m.now.Nodes = []status.Node{{ID: 2, Role: cluster.Broker, Running: &off}}
+	m.allow(commands.DeclareLost, "2")
 	s := newServer(t, m, nil)
 	if w := get(s, "/node?id=2"); !strings.Contains(w.Body.String(), `name="accept" value="broker-2"`) {
 		t.Errorf("the page offers no override for the lost broker:\n%s", w.Body)

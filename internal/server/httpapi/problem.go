@@ -23,6 +23,7 @@ type problem struct {
 	Detail string `json:"detail"`
 	Code   string `json:"code"`
 	Exit   int    `json:"exit"`
+	Field  string `json:"field,omitempty" description:"the field of the command whose value is the cause"`
 	// Plan is the one to read, where its digest was missing or stale.
 	Plan   *status.Plan `json:"plan,omitempty"`
 	Paused bool         `json:"paused,omitempty" description:"the revert has not started, but the migration is paused for it"`
@@ -47,7 +48,8 @@ func problemOf(err error) *problem {
 	case errors.As(err, &p):
 		return p
 	case errors.As(err, &refusal):
-		return &problem{Status: refusalStatus(refusal), Code: refusal.Code, Exit: refusal.Exit, Detail: refusal.Message, Plan: refusal.Plan, Paused: refusal.Paused}
+		return &problem{Status: refusalStatus(refusal), Code: refusal.Code, Exit: refusal.Exit, Detail: refusal.Message,
+			Field: refusal.Field, Plan: refusal.Plan, Paused: refusal.Paused}
 	case errors.As(err, &echoed):
 		detail := fmt.Sprintf("%v: migrator %s has no such page or route. Check the URL, and use the CLI of that release",
 			echoed.Message, buildinfo.Current().Release)
@@ -94,7 +96,12 @@ func (s *Server) answerError(err error, c echo.Context) {
 	if p.Code == loginCode && s.tell(c, p.Status, "Not logged in", p.Detail) == nil {
 		return
 	}
-	if (forReading(c) || isForm(c) && acceptsHTML(c) && strings.HasPrefix(c.Path(), fleetPath)) && s.problemPage(c, p) {
+	if fleetForm := isForm(c) && acceptsHTML(c) && strings.HasPrefix(c.Path(), fleetPath); fleetForm {
+		if s.answerFleetForm(c, p.Status, noticeOf(c, p), nil) == nil || s.problemPage(c, p) {
+			return
+		}
+	}
+	if forReading(c) && s.problemPage(c, p) {
 		return
 	}
 	body, err := json.Marshal(p)

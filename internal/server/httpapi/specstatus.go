@@ -52,6 +52,9 @@ func (s *Server) describeStatuses(described *openapi31.Operation, o operation) {
 	responses := described.Responses.MapOfResponseOrReferenceValues
 	problem := described.Responses.Default.Response.WithDescription("The request was rejected or failed. A browser or a form gets HTML.")
 	problem.Content["text/html"] = openapi31.MediaType{}
+	if o.method == http.MethodPost && strings.HasPrefix(o.path, fleetPath) { // a form gets the cluster list with the results
+		responses["200"].Response.Content["text/html"] = openapi31.MediaType{}
+	}
 	for _, status := range o.statuses(s.sessions.provider != nil) {
 		response := &openapi31.Response{Description: statusMeanings[status]}
 		switch {

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -88,10 +89,9 @@ func TestViewer_IsReadOnly(t *testing.T) {
 
 func TestFinalizePage_RequiresApprover(t *testing.T) {
 	users, tokens := testUsers(t)
-	m := waiting()
-	m.now.Plan.Phase = cluster.Finalize
+	m := offeringFinalize()
 	s := newServer(t, m, users)
-	const button = `class="danger" data-later`
+	const button = `class="danger" data-now`
 	operatorPage := getPageAs(s, "/plan", tokens[config.Operator])
 	if strings.Contains(operatorPage, button) || !strings.Contains(operatorPage, "requires the role approver") {
 		t.Errorf("the operator's page:\n%s", operatorPage)
@@ -139,8 +139,7 @@ func TestRoleRefusal_ReturnsForbidden(t *testing.T) {
 // The response is 202, because a script would take 200 to mean that the plan has started.
 func TestFirstApproval_ReturnsAcceptedAndNamesNextApprover(t *testing.T) {
 	users, tokens := testUsers(t)
-	m := waiting()
-	m.now.Plan.Phase = cluster.Finalize
+	m := offeringFinalize()
 	m.do = func(orchestrate.Command) error {
 		m.publish(func(now *status.Status) {
 			now.Approvals = &status.Approvals{Plan: "finalize", Phase: cluster.Finalize, Digest: "d1", Needed: 2, Given: []status.Approval{{By: "ann"}}, Awaited: "bob"}
@@ -169,9 +168,11 @@ func TestFirstApproval_ReturnsAcceptedAndNamesNextApprover(t *testing.T) {
 // Each page has its own forms, so each must check the user's role.
 func TestPages_HideUnauthorizedForms(t *testing.T) {
 	users, tokens := testUsers(t)
-	m := waiting()
-	down := false
-	m.now.Plan.Phase = cluster.Finalize
+	m, down := offeringFinalize(), false
+	m.allow(commands.DeclareLost, "1")
+	m.allow(commands.Override, "isr-full")
+	m.allow(commands.Drill, "")
+	m.allow(commands.Abandon, "")
 	m.now.Nodes = []status.Node{{ID: 1, Role: cluster.Broker, Host: "b1", Running: &down}}
 	m.now.Gates = []status.Gate{{Name: "isr-full", Kind: "availability", Verdict: "fail", Subjects: []string{"orders-1"}, Blocks: []string{"enter finalize"}}}
 	m.do = func(orchestrate.Command) error {
@@ -194,7 +195,7 @@ func TestPages_HideUnauthorizedForms(t *testing.T) {
 		if viewer := getAs(config.Viewer); strings.Contains(viewer, form) || offered && !strings.Contains(viewer, "vera has the read-only role viewer") {
 			t.Errorf("%s shows a button to a viewer or does not explain its absence", path)
 		}
-		needsApprover := path == "/back" || path == "/plan"
+		needsApprover := path == "/back" || path == "/plan" || path == "/abandon"
 		if operator := getAs(config.Operator); needsApprover && (!offered || strings.Contains(operator, form) || !strings.Contains(operator, "otto has the role operator")) {
 			t.Errorf("%s offers an approver a button: %t; an operator:\n%s", path, offered, operator)
 		}

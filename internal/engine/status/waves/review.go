@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/lists"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/schedule"
 )
@@ -35,6 +36,7 @@ type Group struct {
 type Member struct {
 	Name       string         `json:"name"`
 	Digest     string         `json:"digest"`
+	Basis      string         `json:"basis"`
 	Summary    string         `json:"summary"`
 	Values     []string       `json:"values"`   // the properties that Changes shows as {per cluster}
 	Warnings   []string       `json:"warnings"` // apart from those of the whole group
@@ -52,23 +54,23 @@ type Excluded struct {
 // Objection reports whether an operator must review a cluster individually, and why.
 func Objection(s status.Status) (why string, found bool) {
 	switch {
+	case s.Canceled != nil: // the approval of the wave would start it now, and not at the time that was chosen
+		return "Its scheduled approval was canceled: " + s.Canceled.Why + ".", true
 	case s.Story.Problem != "" || s.RunStatus == status.Observing:
 		return s.Story.Headline, true
 	case s.Critical() && len(s.Conditions) > 0:
 		return s.Conditions[0].Headline, true
 	case s.Reversed:
 		return "An operator has reverted, abandoned or withdrawn its last plan.", true
-	case s.Canceled != nil && s.Plan != nil && s.Plan.Final():
-		return "Its scheduled approval was canceled: " + s.Canceled.Why + ".", true
 	}
 	return "", false
 }
 
 func exclusion(s status.Status) (why string, excluded bool) {
-	if s.RunStatus != status.NeedsApproval || s.Plan == nil || s.Plan.Running || s.Scheduled != nil || s.Approvals.Pending() && s.Approvals.Revert {
-		return cmp.Or(s.Story.Headline, "No plan is ready for approval."), true
+	if why, found := Objection(s); found || s.Command(commands.FleetApprove, "").Suggested {
+		return why, found
 	}
-	return Objection(s)
+	return cmp.Or(s.Story.Headline, "No plan is ready for approval."), true
 }
 
 // NewReview groups the plans that are ready for approval.
@@ -102,6 +104,7 @@ func (r *Review) add(s status.Status) {
 		i, r.Groups = len(r.Groups), append(r.Groups, Group{Plan: s.Plan.Name, Irreversible: s.Plan.Final(), Changes: changes, lines: lines})
 	}
 	member := Member{Name: s.Name, Digest: s.Plan.Digest, Summary: s.Story.Headline, Values: values, Hold: s.Plan.Hold, Approvals: 1}
+	member.Basis = s.Command(commands.FleetApprove, "").Basis
 	for _, step := range s.Plan.Steps {
 		member.Warnings = appendNew(member.Warnings, step.Warnings...)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
@@ -15,6 +16,7 @@ import (
 func offering(name string, first, brokers int32) status.Status {
 	s := status.Status{Name: name, ClusterID: new("id-of-" + name), RunStatus: status.NeedsApproval, Plan: &status.Plan{Name: "hybrid", Phase: cluster.Hybrid, Digest: "digest-" + name}}
 	s.Story = status.Story{State: status.StoryYourTurn, Act: &status.Act{Verb: "advance"}}
+	s.CommandTable = commands.Table{{Name: commands.FleetApprove, Possible: true, Suggested: true}}
 	for id := first; id < first+brokers; id++ {
 		host := fmt.Sprintf("kafka%d.%s", id, name)
 		s.Nodes = append(s.Nodes, status.Node{ID: id, Role: cluster.Broker, Host: host})
@@ -67,12 +69,10 @@ func TestReview_PutsAnyOtherDifferenceFirst(t *testing.T) {
 
 func TestReview_ExcludesClustersThatNeedIndividualAttention(t *testing.T) {
 	for name, change := range map[string]func(*status.Status){
-		"paused":    func(s *status.Status) { s.RunStatus = status.Paused },
-		"scheduled": func(s *status.Status) { s.Scheduled = &status.Scheduled{} },
+		"impossible": func(s *status.Status) { s.CommandTable = nil },
 		"problem": func(s *status.Status) {
 			s.Story = status.Story{Problem: status.NodeDown, Headline: "Broker 1 is down."}
 		},
-		"revert":   func(s *status.Status) { s.Approvals = &status.Approvals{Revert: true, Given: []status.Approval{{}}} },
 		"reverted": func(s *status.Status) { s.Reversed = true },
 		"canceled": func(s *status.Status) {
 			s.Plan.Name, s.Plan.Phase, s.Canceled = "finalize", cluster.Finalize, &status.Canceled{}

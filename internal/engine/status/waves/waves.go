@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 )
 
@@ -42,22 +43,17 @@ func (w *Wave) add(s status.Status) {
 	if _, excluded := exclusion(s); !excluded {
 		w.Approvable++
 	}
-	if Withdrawable(s) {
-		w.Withdrawable++
+	count := func(counter *int, name commands.Name) {
+		if s.Command(name, "").Possible {
+			*counter++
+		}
 	}
-	switch {
-	case s.RunStatus == status.Finished:
+	count(&w.Withdrawable, commands.FleetWithdraw)
+	count(&w.Pausable, commands.FleetPause)
+	count(&w.Resumable, commands.FleetResume)
+	if s.RunStatus == status.Finished {
 		w.Finished++
-	case s.Pause == nil:
-		w.Pausable++
-	case s.Pause.Fleet:
-		w.Resumable++
 	}
-}
-
-// Withdrawable reports whether a forward plan has an approval and has not changed the cluster yet.
-func Withdrawable(s status.Status) bool {
-	return s.Scheduled != nil || s.Uncommitted || s.Approvals.Pending() && !s.Approvals.Revert
 }
 
 // Select returns the clusters of a wave, or all for wave 0.
