@@ -70,14 +70,14 @@ func TestFleet_ReachesDualWriteInWavesAndPausesWithOneClick(t *testing.T) {
 	}
 	awaitClusters(t, d, all, func(s status.Status) bool { return *s.Phase == cluster.DualWrite })
 	do(t, tab, chromedp.Navigate(url+"/all?search=demo-003"))
-	if rows := evalJS[int](t, tab, `document.querySelectorAll("tbody tr").length`); rows != 1 {
+	if rows := evalJS[int](t, tab, `document.querySelectorAll("main tbody tr").length`); rows != 1 {
 		t.Errorf("the search shows %d clusters", rows)
 	}
 }
 
 func submitToFleet(t *testing.T, tab context.Context, button string) {
 	t.Helper()
-	if submit(t, tab, button); evalJS[string](t, tab, `location.pathname`) != "/all" {
+	if submit(t, tab, button); evalJS[bool](t, tab, `location.pathname !== "/all" || !document.querySelector("#results:not([open])")`) {
 		t.Fatal(evalJS[string](t, tab, `document.body.innerText`))
 	}
 }

@@ -15,6 +15,7 @@ areas:
   decisions:
     - internal/phases/...
     - internal/revert
+    - internal/engine/commands
     - internal/engine/drill
     - internal/engine/orchestrate
     - internal/engine/permit
@@ -597,6 +598,12 @@ suites:
       - TestTenWindowsStayLive
       - TestFleet_ReachesDualWriteInWavesAndPausesWithOneClick
       - TestDemo_EachSuggestionOfTheTourWorks
+      - TestForms_KeepTheirValuesAndMeanWhatTheyShowed
+      - TestOverrideForm_IsRejectedAfterASecondFault
+      - TestPause_InTheSoakOffersResume
+      - TestBanner_LeadsToRestoreAndAbandonAsksForAReason
+      - TestBanner_LeadsToTheOverrideOfAStoppedApplication
+      - TestEdits_GetTheirOwnFilesAndCancelAScheduleVisibly
 
   - name: fleet
     package: test/lab
