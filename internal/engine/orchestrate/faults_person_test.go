@@ -26,7 +26,10 @@ func (tr *trial) person() {
 		return
 	}
 	tr.nextVisit = time.Now().Add(15*time.Second + tr.upTo(30*time.Second))
-	tr.repair()
+	if !tr.repair() && offersRestoration(tr.last) {
+		tr.restore()
+		return
+	}
 	tr.thaw()
 	switch tr.last.RunStatus {
 	case status.Blocked:
@@ -75,9 +78,9 @@ func (tr *trial) thaw() {
 }
 
 // repair brings nodes back that nobody holds down on purpose, and puts back
-// files that are not as the journal has them.
-func (tr *trial) repair() {
-	state := tr.state()
+// files that are not as the journal has them. It reports whether all of them were edits that it could undo.
+func (tr *trial) repair() (undone bool) {
+	state, undone := tr.state(), true
 	tr.c.ZooKeeper(3)
 	brokers, controllers := tr.c.NodeIDs()
 	end := tr.c.End()
@@ -85,7 +88,9 @@ func (tr *trial) repair() {
 	for _, id := range slices.Concat(brokers, controllers) {
 		// If the outcome of a new file's write was lost, the journal has only the planned content.
 		if want := cmp.Or(state.Nodes[id].File, step.Writes(id)); want != "" && end.Files[id] != want && !writing(state, id) {
-			tr.note("a person puts the properties file of node %d back: %t", id, tr.c.PutBack(id, want))
+			putBack := tr.c.PutBack(id, want)
+			tr.note("a person puts the properties file of node %d back: %t", id, putBack)
+			undone = undone && putBack
 		}
 		if !slices.Contains(state.Stopped(), id) {
 			tr.c.Repair(id)
@@ -93,6 +98,19 @@ func (tr *trial) repair() {
 			tr.c.Mend(id)
 		}
 	}
+	return undone
+}
+
+// restore repeats a restoration whose entries were lost, because the service was killed while its journal was full.
+func (tr *trial) restore() {
+	tr.note("a person approves the restoration")
+	m, c := tr.m, orchestrate.Command{Verb: orchestrate.Node, Kind: "restore", Actor: "alice"}
+	tr.sendInBackground(func(ctx context.Context) {
+		if shown, ok := errors.AsType[*orchestrate.Refusal](m.Do(ctx, c)); ok && shown.Plan != nil {
+			c.Digest = shown.Plan.Digest
+			_ = m.Do(ctx, c) // the next visit repeats a rejected approval
+		}
+	})
 }
 
 // writing: a write of ours to the node's file is in doubt, the content is what it is.
