@@ -55,6 +55,10 @@ func TestLoad_RestartsARestoredControllerFirst(t *testing.T) {
 	op.until("the takeover", 2*time.Minute, func() bool {
 		return strings.Contains(string(op.znode("/controller").Data), `"version":2,"brokerid":300`)
 	})
+	// A stop during the startup halts the broker, and its znode would make the next start fail.
+	if _, err := c.WaitLog(t.Context(), other, "server.log", regexp.MustCompile(`KafkaServer id=\d+\] started`)); err != nil {
+		t.Fatal(err)
+	}
 	op.restartWithFile(other, originals[other])
 	op.until("the status offers the restart", 2*time.Minute, func() bool {
 		s := op.status()
