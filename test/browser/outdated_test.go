@@ -132,13 +132,15 @@ func TestOverrideForm_IsRejectedAfterASecondFault(t *testing.T) {
 	do(t, tab, chromedp.Navigate(s.url("/back?to=initial")))
 	expectText(t, tab, "main", "nothing to revert")
 
-	api.approveUntil(offers("hybrid"))
+	digest := api.approveUntil(offers("hybrid")).Plan.Digest
 	basis := func(s status.Status) string { return s.Command(commands.Override, gates.ISRFull).Basis }
-	s.sim.Crash(1, true)
+	s.sim.Lag(4, true)
+	api.await(func(s status.Status) bool { return s.Story.Problem != "" })
+	check(t, api.Advance(t.Context(), name, client.Command{Digest: digest}))
 	shown := basis(api.await(func(s status.Status) bool { return basis(s) != "" }))
 	const form = "#accept-" + gates.ISRFull
 	do(t, tab, chromedp.Navigate(s.url("/checks?accept="+gates.ISRFull)), chromedp.SendKeys(form+" [name=reason]", "one broker"))
-	s.sim.Crash(2, true)
+	s.sim.Lag(3, true)
 	api.await(func(s status.Status) bool { return basis(s) != shown })
 	submit(t, tab, form+" button")
 	expectText(t, tab, "#rejected", "would now apply to", "one broker")
@@ -165,7 +167,7 @@ func TestPause_InTheSoakOffersResume(t *testing.T) {
 
 func TestBanner_LeadsToRestoreAndAbandonAsksForAReason(t *testing.T) {
 	nightly(t)
-	s := serve(t, simcluster.Options{Speed: 20})
+	s := serve(t, simcluster.Options{Speed: 20, Hooks: true})
 	api, tab := s.colleague(""), browse(t, 1200, 900)
 	api.approveUntil(offers("load"))
 	s.sim.FailHook("freeze", 1)
@@ -191,8 +193,8 @@ func TestBanner_LeadsToTheOverrideOfAStoppedApplication(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20})
 	api, tab := s.colleague(""), browse(t, 1200, 900)
 	s.sim.StartApplication()
-	api.approveUntil(func(s status.Status) bool { return offers("load")(s) })
 	api.await(func(s status.Status) bool { return s.Applications != nil && s.Applications.Groups > 0 })
+	api.approveUntil(offers("hybrid"))
 	s.sim.HangApplication(1)
 	api.await(func(s status.Status) bool { return s.Story.Problem == status.ApplicationStopped })
 	do(t, tab, chromedp.Navigate(s.url("/")))
@@ -219,7 +221,6 @@ func TestEdits_GetTheirOwnFilesAndCancelAScheduleVisibly(t *testing.T) {
 		t.Error("the review offers to start the plan now")
 	}
 
-	api.approveUntil(offers("hybrid"))
 	s.sim.Edit(2)
 	s.sim.Edit(3)
 	do(t, tab, chromedp.Navigate(s.url("/")))

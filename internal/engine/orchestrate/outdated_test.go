@@ -90,10 +90,10 @@ func TestOverride_IsRejectedIfItsSubjectsHaveChanged(t *testing.T) {
 	t.Parallel()
 	checkpointAt(t, "hybrid").fork(t, func(f *fixture) {
 		shown := func(s status.Status) string { return s.Command(commands.Override, gates.ISRFull).Basis }
-		f.c.Lag(1, true)
+		f.holdRoll(func() { f.c.Lag(4, true) })
 		c := orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.ISRFull, Reason: "known"}
 		c.Basis = shown(f.expect("the first fault", func(s status.Status) bool { return shown(s) != "" }))
-		f.c.Lag(2, true)
+		f.c.Lag(3, true)
 		time.Sleep(time.Minute)
 		f.rejects(c, "outdated", "would now apply to")
 		c.Basis = shown(f.m.Status())
