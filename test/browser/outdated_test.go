@@ -3,6 +3,7 @@ package browser
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -133,13 +134,13 @@ func TestOverrideForm_IsRejectedAfterASecondFault(t *testing.T) {
 	expectText(t, tab, "main", "nothing to revert")
 
 	digest := api.approveUntil(offers("hybrid")).Plan.Digest
-	basis := func(s status.Status) string { return s.Command(commands.Override, gates.ISRFull).Basis }
+	basis := func(s status.Status) string { return s.Command(commands.Override, gates.ISRWithout).Basis }
 	s.sim.Lag(4, true)
 	api.await(func(s status.Status) bool { return s.Story.Problem != "" })
 	check(t, api.Advance(t.Context(), name, client.Command{Digest: digest}))
 	shown := basis(api.await(func(s status.Status) bool { return basis(s) != "" }))
-	const form = "#accept-" + gates.ISRFull
-	do(t, tab, chromedp.Navigate(s.url("/checks?accept="+gates.ISRFull)), chromedp.SendKeys(form+" [name=reason]", "one broker"))
+	const form = "#accept-" + gates.ISRWithout
+	do(t, tab, chromedp.Navigate(s.url("/checks?accept="+gates.ISRWithout)), chromedp.SendKeys(form+" [name=reason]", "one broker"))
 	s.sim.Lag(3, true)
 	api.await(func(s status.Status) bool { return basis(s) != shown })
 	submit(t, tab, form+" button")
@@ -201,9 +202,7 @@ func TestBanner_LeadsToTheOverrideOfAStoppedApplication(t *testing.T) {
 	submit(t, tab, `#actions [href*="accept="]`)
 	do(t, tab, chromedp.SendKeys(`details[open] [name=reason]`, "it was decommissioned"))
 	submit(t, tab, "details[open] .approve button")
-	if got := api.status().Overrides; len(got) != 1 {
-		t.Errorf("overridden: %+v", got)
-	}
+	api.await(func(s status.Status) bool { return slices.Contains(s.Reminders, "group billing is still stopped, after an override") })
 }
 
 func TestEdits_GetTheirOwnFilesAndCancelAScheduleVisibly(t *testing.T) {
@@ -221,6 +220,7 @@ func TestEdits_GetTheirOwnFilesAndCancelAScheduleVisibly(t *testing.T) {
 		t.Error("the review offers to start the plan now")
 	}
 
+	api.approveUntil(offers("hybrid"))
 	s.sim.Edit(2)
 	s.sim.Edit(3)
 	do(t, tab, chromedp.Navigate(s.url("/")))
