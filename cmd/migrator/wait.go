@@ -24,7 +24,7 @@ func newWaitCommand() *cobra.Command {
 		Use:   "wait [NAME] [--for STATE,...] [--timeout D]",
 		Short: "wait until a migration needs an operator, is blocked, is critical or is finished",
 		Long: `wait returns when the migration needs an operator or is finished, and prints its status. It
-exits 0 if the last plan has completed, and otherwise 4.
+exits 0 if the last plan has completed, and otherwise 4, also if a revert has replaced that plan.
 
 With --for, it waits through approvals and pauses for one of the named states, and exits 0
 there. The states are observing, needs-approval, approval-pending (a first approval needs its
@@ -44,6 +44,7 @@ name that state. It exits 1 when the timeout expires.`,
 			if err != nil {
 				return err // fail immediately if the service was never reachable
 			}
+			wasReversed := last.Reversed
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGTERM, syscall.SIGINT)
 			defer stop()
 			if timeout > 0 {
@@ -63,7 +64,7 @@ name that state. It exits 1 when the timeout expires.`,
 			if printErr := printStories(cmd.OutOrStdout(), []status.Status{last}, time.Now()); printErr != nil {
 				return printErr
 			}
-			switch awaited := cmp.Or(strings.Join(states, " or "), "finished, and needs no operator"); {
+			switch awaited := cmp.Or(strings.Join(states, " or "), "at rest"); {
 			case errors.Is(err, context.DeadlineExceeded):
 				return &answered{code: exitFailed, text: fmt.Sprintf("timed out after %s: the migration is not %s", timeout, awaited)}
 			case errors.Is(err, context.Canceled):
@@ -77,7 +78,8 @@ name that state. It exits 1 when the timeout expires.`,
 			if last.InState(states) && !last.Critical() {
 				return nil
 			}
-			return endOfWait(last, last.LastPlanCompleted() || isFinished(last))
+			replaced := last.Reversed && !wasReversed // by a revert, whose end is not the one that was awaited
+			return endOfWait(last, last.LastPlanCompleted() && !replaced || isFinished(last))
 		}),
 	}
 	serverFlag(cmd)
@@ -97,7 +99,7 @@ func endOfWait(s status.Status, completed bool) error {
 	case s.Critical():
 		return &answered{code: exitRefused, text: "the severity is critical. " + s.Armed}
 	case !completed:
-		return &answered{code: exitWaiting, text: "no plan has completed, and the migration needs an operator. " + s.Armed}
+		return &answered{code: exitWaiting, text: "the plan has not completed, and the migration needs an operator. " + s.Armed}
 	default:
 		return nil
 	}

@@ -2,6 +2,8 @@ package main
 
 import (
 	"io"
+	"os"
+	"os/signal"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -14,6 +16,13 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse/simcluster"
 )
+
+// withSignals starts the runtime's signal goroutine first, which must not belong to a bubble.
+func withSignals(t *testing.T, test func(*testing.T)) {
+	_, stop := signal.NotifyContext(t.Context(), os.Interrupt)
+	stop()
+	synctest.Test(t, test)
+}
 
 func (w *workplace) exitOf(command string) int {
 	root := newRootCommand()
@@ -35,7 +44,7 @@ func (w *workplace) expectExit(want int, command string) {
 }
 
 func TestWait_ExitsZeroOnlyAfterACompletedPlanOrANamedState(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	withSignals(t, func(t *testing.T) {
 		w := simulate(t, simcluster.Options{})
 		advance := func() string { return "advance --wait --digest " + w.status().Plan.Digest }
 		w.expectExit(exitWaiting, "migration wait")
@@ -58,6 +67,22 @@ func TestWait_ExitsZeroOnlyAfterACompletedPlanOrANamedState(t *testing.T) {
 		w.expectExit(exitRefused, "migration wait")
 		w.expectExit(exitRefused, "migration wait --for finished")
 		w.expectExit(0, "migration wait --for blocked")
+	})
+}
+
+func TestWait_ExitsFourIfARevertReplacesItsPlan(t *testing.T) {
+	withSignals(t, func(t *testing.T) {
+		w := simulate(t, simcluster.Options{})
+		w.approveUntil(func(s status.Status) bool { return s.RunStatus == status.NeedsApproval && s.Plan.Name == "hybrid" })
+		w.do(orchestrate.Command{Verb: orchestrate.Advance, Digest: w.status().Plan.Digest, At: time.Now().Add(time.Hour)})
+		exit := make(chan int)
+		go func() { exit <- w.exitOf("migration wait") }()
+		synctest.Wait()
+		w.revert(cluster.Initial)
+		w.expectExit(0, "migration wait") // this one waits for the revert
+		if got := <-exit; got != exitWaiting {
+			t.Errorf("the wait for hybrid exits %d", got)
+		}
 	})
 }
 
