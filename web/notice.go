@@ -16,7 +16,7 @@ type Notice struct {
 // Refused returns the notice for a failed form submission, with a plain summary before the details.
 func Refused(code, why string) *Notice {
 	title := map[string]string{
-		"outdated":     "The migration has changed since you opened the page. Nothing was changed.",
+		"outdated":     "The migration has changed since you opened the page.",
 		"stale-digest": "The plan has changed. Review it again.",
 		"wrong-name":   "The name does not match. Nothing was changed.",
 		"confirm":      "The name does not match. Nothing was changed.",

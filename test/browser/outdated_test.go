@@ -202,7 +202,9 @@ func TestBanner_LeadsToTheOverrideOfAStoppedApplication(t *testing.T) {
 	submit(t, tab, `#actions [href*="accept="]`)
 	do(t, tab, chromedp.SendKeys(`details[open] [name=reason]`, "it was decommissioned"))
 	submit(t, tab, "details[open] .approve button")
-	api.await(func(s status.Status) bool { return slices.Contains(s.Reminders, "group billing is still stopped, after an override") })
+	api.await(func(s status.Status) bool {
+		return slices.Contains(s.Reminders, "group billing is still stopped, after an override")
+	})
 }
 
 func TestEdits_GetTheirOwnFilesAndCancelAScheduleVisibly(t *testing.T) {
@@ -211,7 +213,7 @@ func TestEdits_GetTheirOwnFilesAndCancelAScheduleVisibly(t *testing.T) {
 	api, tab := s.colleague(""), browse(t, 1200, 900)
 	sunday := time.Now().Add(72 * time.Hour)
 	check(t, api.Advance(t.Context(), name, client.Command{Digest: api.approveUntil(offers("load")).Plan.Digest, At: sunday}))
-	s.sim.EditLine(2, "num.io.threads=16")
+	s.sim.EditLine(2, "# reviewed")
 	api.await(func(s status.Status) bool { return s.Canceled != nil })
 	do(t, tab, chromedp.Navigate(s.url("/all")))
 	expectText(t, tab, "#cluster-"+name, "was canceled")

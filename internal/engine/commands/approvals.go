@@ -100,7 +100,7 @@ const (
 // ToWithdraw returns the decision that withdraw cancels, and the digest of its plan.
 func (in *Input) ToWithdraw() (what Withdrawal, digest string) {
 	s := in.State
-	drillWaits := in.Hold != nil && s.Runs(plan.DrillRole) && len(s.Run.OpenedAtOf) == 0
+	drillWaits := s.Runs(plan.DrillRole) && phases.WhyNotAbandon(s, in.Snapshot) == ""
 	switch {
 	case s.Scheduled != nil:
 		return ScheduledPlan, s.Scheduled.Digest

@@ -1,6 +1,7 @@
 package orchestrate_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -132,6 +133,32 @@ func TestSoak_ShowsItsPauseAndHoldsFinalize(t *testing.T) {
 				f.t.Errorf("the soak does not count during the pause: %+v", f.m.Status().Soak)
 			}
 			f.give(orchestrate.Resume)
+		}
+	})
+}
+
+func TestDrill_ThatWaitsForItsGatesCanBeWithdrawn(t *testing.T) {
+	t.Parallel()
+	checkpointAt(t, "finalize").fork(t, func(f *fixture) {
+		f.stopsNothing(func() {
+			f.c.Crash(1, true)
+			time.Sleep(time.Minute)
+			f.do(orchestrate.Command{Verb: orchestrate.Drill, Kind: "clean"})
+			f.expect("the button", func(s status.Status) bool { return s.Command(commands.Withdraw, "").Suggested })
+			f.give(orchestrate.Withdraw)
+			f.c.Repair(1)
+			f.expect("the offer", isOffered("finalize"))
+		})
+	})
+}
+
+func TestApproval_WarnsThatItEndsAPause(t *testing.T) {
+	t.Parallel()
+	checkpointAt(t, "hybrid").fork(t, func(f *fixture) {
+		f.must(f.tryAs("bob", orchestrate.Command{Verb: orchestrate.Pause}))
+		shown := f.m.Status().Plan
+		if got := fmt.Sprint(shown.Summary); !strings.Contains(got, "Paused by bob. The approval ends that pause.") {
+			f.t.Errorf("the summary is %s", got)
 		}
 	})
 }

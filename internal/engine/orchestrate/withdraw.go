@@ -15,8 +15,7 @@ func (c *commander) withdraw(r request) error {
 	case commands.ApprovedPlan:
 		return c.run.cancelPlan(r.Command, "its approval was withdrawn")
 	case commands.WaitingDrill:
-		ref := record.PlanRef{Phase: s.Run.Plan.Phase, Digest: digest, Why: "the drill was withdrawn", Abandoned: true}
-		return c.note(r, record.KindPlanVoid, record.Body{Plan: &ref})
+		return c.run.cancelPlan(r.Command, "the drill was withdrawn")
 	default:
 		return c.withdrawFirstApproval(r)
 	}

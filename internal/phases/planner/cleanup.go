@@ -16,6 +16,9 @@ func Cleanup(s record.State, m config.Migration) (plan.Plan, error) {
 	if p.Is(plan.CleanupRole) || s.Suspended != nil && betweenHooks(s.Suspended.Run) { // that one continues, and thaws
 		return plan.Plan{}, nil
 	}
+	if p.Is(plan.DrillRole) && len(s.Run.OpenedAtOf) == 0 { // it has frozen nothing
+		return plan.Plan{}, nil
+	}
 	row, _ := catalog.Named(p.Called())
 	b := Builder{In: Inputs{Migration: m, Hooked: s.HookedNodes()}}
 	steps := slices.DeleteFunc(slices.Clone(p.Steps), func(step plan.Step) bool {
