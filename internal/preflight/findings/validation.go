@@ -36,8 +36,14 @@ var refusedRenderings = row{Row{Code: refusedToCome, Severity: Block, Kind: gate
 	Why: "The node would be stopped and then fail to start with this file.", Reference: "Kafka 3.9 KafkaConfig, kafka-storage.sh info"}, checkRejectedPlannedFiles}
 
 func checkRejectedPlannedFiles(l *look) {
+	// A controller inherits the brokers' topic defaults, and thereby a fault that is already reported.
+	inCurrentFile := map[string]bool{}
+	l.eachRejection(func(_ config.Node, r Reading, _ string) {
+		rejection, _ := r.Refusal.Get()
+		inCurrentFile[rejection] = inCurrentFile[rejection] || r.Mode == ""
+	})
 	l.eachRejection(func(n config.Node, r Reading, message string) {
-		if r.Mode != "" {
+		if rejection, _ := r.Refusal.Get(); !inCurrentFile[rejection] {
 			l.about(n).found(fmt.Sprintf("%s (the file planned for %s)", n.Name(), modeLabel(r.Mode)), message, l.generatedFix(n, message))
 		}
 	})

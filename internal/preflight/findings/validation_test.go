@@ -21,6 +21,8 @@ func TestValidation_ReportsKafkaRejections(t *testing.T) {
 	timedOut := facts.Unknown[string]("kafka-storage.sh took longer than a minute", "broker 2", time.Unix(1, 0))
 	const rule = "log.retention.ms must be unlimited (-1) or, greater than or equal to 1"
 	wrong := withFile(healthy(), 2, "log.retention.ms=0\n")
+	inherited := withResult(wrong, 2, "", result(rule))
+	inherited.Readings[3001] = []Reading{{Mode: cluster.KRaftMigrating, Refusal: result(rule)}}
 	badValue := withFile(healthy(), 2, "num.io.threads=many\n")
 	judgeAll(t, []seen{
 		{"valid current files", withResult(healthy(), 2, "", result("")), refusedNow, Clear, ""},
@@ -28,6 +30,7 @@ func TestValidation_ReportsKafkaRejections(t *testing.T) {
 		{"rule that only Kafka checks", withResult(wrong, 2, "", result(rule)), refusedNow, Found, "server.properties:8"},
 		{"Kafka's error is quoted", withResult(wrong, 2, "", result(rule)), refusedNow, Found, `Kafka reports "log.retention.ms must be`},
 		{"error in a current file is not repeated for planned files", withResult(wrong, 2, "", result(rule)), refusedToCome, Clear, ""},
+		{"nor for a controller that inherits it", inherited, refusedToCome, Clear, ""},
 		{"invalid planned file", withResult(healthy(), 2, cluster.KRaft, result(rule)), refusedToCome, Found, "planned for KRaft mode"},
 		{"a generated config is not the user's fault", withResult(healthy(), 2, cluster.KRaft, result(rule)), refusedToCome, Found, remedies("payments")[refusedToCome]},
 		{"an inherited config is corrected at its source", withResult(wrong, 2, cluster.KRaft, result(rule)), refusedToCome, Found, "which sets log.retention.ms. Correct it there"},
