@@ -42,7 +42,8 @@ func TestPhone_ApproveAndRevert(t *testing.T) {
 	do(t, tab, chromedp.Navigate(s.url("/back")), chromedp.SendKeys(`input[name=confirm]`, "paymets"), chromedp.Click(`form.approve button`))
 	waitUntil(t, tab, "the dashboard rejects the mistyped name", `!!document.querySelector("section.notice")?.textContent.includes("paymets") && document.querySelector("form[action$='/revert'] [name=to]")?.value === "initial"`)
 	revert := evalJS[string](t, tab, formDigest)
-	do(t, tab, chromedp.SendKeys(`input[name=confirm]`, name), chromedp.Click(`form.approve button`))
+	setField(t, tab, "confirm", name)
+	do(t, tab, chromedp.Click(`form.approve button`))
 	waitUntil(t, tab, "the revert is complete", offered("initial"))
 	do(t, tab, chromedp.Navigate(s.url("/journal?show=people")))
 	if text := evalJS[string](t, tab, `document.body.innerText`); !strings.Contains(text, forward[:8]) || !strings.Contains(text, revert[:8]) {

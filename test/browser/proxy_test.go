@@ -187,7 +187,7 @@ func TestNginx_ServesCommandLine(t *testing.T) {
 	for _, server := range []string{proxied, proxied + "/", s.url(""), s.url(pathPrefix)} {
 		run(server, name, "status", name)
 	}
-	run(proxied, "", "migration", "wait", name)
+	run(proxied, "", "migration", "wait", name, "--for", "needs-approval")
 	run(proxied, "", "pause", name)
 	run(proxied, "pause", "migration", "history", name, "--raw")
 	run(proxied, "", "migration", "evidence", name, "--out", filepath.Join(t.TempDir(), "evidence"))
