@@ -87,7 +87,7 @@ func TestDataDirectoryCopy_NeverDrivesBesideOrAfterTheOriginal(t *testing.T) {
 
 	t.Log("the newest directory is lost, and the stale ones refuse although the lock is free")
 	standby.kill()
-	starts := live.starts(append(c.BrokerIDs(), c.ControllerIDs()...))
+	brokerStarts, controllerStarts := live.starts(c.BrokerIDs()), live.starts(c.ControllerIDs())
 	live.until("the lock is free", time.Minute, func() bool { return live.znode("/migrator/driver").Czxid == 0 })
 	canary := live.znode("/config/topics/__migrator_canary")
 	backup.kill()
@@ -108,6 +108,7 @@ func TestDataDirectoryCopy_NeverDrivesBesideOrAfterTheOriginal(t *testing.T) {
 	if now := live.znode("/config/topics/__migrator_canary"); canary.Czxid == 0 || now.Version != canary.Version {
 		t.Errorf("a stale service ran the canary: its config went from version %d to %d", canary.Version, now.Version)
 	}
+	live.startedSince(controllerStarts, 0)
 
 	t.Log("an empty data directory adopts the cluster")
 	if err := os.RemoveAll(standby.data); err != nil {
@@ -117,7 +118,8 @@ func TestDataDirectoryCopy_NeverDrivesBesideOrAfterTheOriginal(t *testing.T) {
 	standby.drive(2*time.Minute, func(s status.Status) bool {
 		return s.RunStatus == status.NeedsApproval && s.Plan.Phase == cluster.Hybrid
 	})
-	live.startedSince(starts, 0)
+	live.startedSince(brokerStarts, 0)
+	live.startedSince(controllerStarts, 1) // the earlier release has not suspended their leader rebalancing
 }
 
 func (op *operator) awaitStaleJournal() {
