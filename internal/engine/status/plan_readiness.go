@@ -39,7 +39,8 @@ func (s Status) concerns(p *Plan, now time.Time) (out []string) {
 	if p.Revert && s.RequestedRevert() != "" {
 		out = append(out, "The migration stays paused until you approve a revert or run "+cmdline.For(s.Name, "migrator resume").Code()+".")
 	}
-	if isNext := s.Plan != nil && s.Plan.Digest == p.Digest; isNext && s.Pause != nil {
+	awaitsApproval := s.Plan != nil && s.Plan.Digest == p.Digest && s.Scheduled == nil
+	if awaitsApproval && s.Pause != nil {
 		out = append(out, "Paused by "+operator(s.Pause.By)+". The approval ends that pause.")
 	}
 	for _, problem := range s.Problems {
