@@ -83,7 +83,7 @@ func (op *operator) refusesFinalize(s status.Status, old string) {
 		exit int
 		says string
 	}{
-		{"no name", []string{"--digest", s.Plan.Digest}, 3, "--confirm " + op.name},
+		{"no name", []string{"--digest", s.Plan.Digest}, 3, op.name + " (--confirm)"},
 		{"a wrong name", []string{"--digest", s.Plan.Digest, "--confirm", "orders"}, 3, "orders"},
 		{"an old digest", []string{"--digest", old, "--confirm", op.name}, 4, s.Plan.Digest},
 		{"no digest", []string{"--confirm", op.name}, 4, s.Plan.Digest},
