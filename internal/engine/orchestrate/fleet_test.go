@@ -172,7 +172,11 @@ func (s *fleetMember) history() (started, ended map[string]time.Time, spans []sp
 			ended[running.Called()] = e.Time
 		case record.KindOpened:
 			step, _ := running.Step(b.Opened.Step)
-			open = span{of: s, step: step, start: e.Time}
+			open = span{of: s, step: step}
+		case record.KindIntent: // until then, a step can wait for the next window, and gives up its slot
+			if open.start.IsZero() {
+				open.start = e.Time
+			}
 		case record.KindStepDone:
 			if open.end = e.Time; open.step.Restarts() {
 				spans = append(spans, open)
