@@ -20,6 +20,9 @@ import (
 // accepts an edit, so every file for KRaft mode is the operator's own.
 func ExpectedFiles(s record.State, snap facts.Snapshot) map[int32]string {
 	files := s.Expected()
+	for _, id := range s.BesideRestoration() { // their step judges them again afterward
+		delete(files, id)
+	}
 	maps.DeleteFunc(files, func(id int32, want string) bool {
 		file, _ := snap.Files[id].Get()
 		return s.Finished && file.Mode == cluster.KRaft && file.SHA256 != want

@@ -152,3 +152,17 @@ func TestRestoration_DoesNotWaitForAnotherHost(t *testing.T) {
 		})
 	}
 }
+
+func TestRestoration_DoesNotWaitForTheFileOfAnotherNodeOfItsBatch(t *testing.T) {
+	t.Parallel()
+	simulate(t, simcluster.Options{Brokers: 6, ByRack: true}, func(f *fixture) {
+		f.reach(isOffered("hybrid"))
+		before := f.stateOfNode(5)
+		f.c.RejectChanges(5)
+		f.afterStart(2, func() { f.c.Edit(2) })
+		f.reach(restoring)
+		if time.Sleep(2 * time.Minute); f.stateOfNode(5) != before {
+			t.Errorf("broker 5 is %+v: %s", f.stateOfNode(5), f.m.Status().Detail)
+		}
+	})
+}

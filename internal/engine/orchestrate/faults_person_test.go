@@ -11,6 +11,7 @@ import (
 
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
 
@@ -90,7 +91,9 @@ func (tr *trial) repair() (undone bool) {
 		if want := cmp.Or(state.Nodes[id].File, step.Writes(id)); want != "" && end.Files[id] != want && !writing(state, id) {
 			putBack := tr.c.PutBack(id, want)
 			tr.note("a person puts the properties file of node %d back: %t", id, putBack)
-			undone = undone && putBack
+			if undone = undone && putBack; !putBack { // the edit followed a restoration that the journal lacks
+				tr.c.PutBack(id, fileBefore(step, id))
+			}
 		}
 		if !slices.Contains(state.Stopped(), id) {
 			tr.c.Repair(id)
@@ -99,6 +102,15 @@ func (tr *trial) repair() (undone bool) {
 		}
 	}
 	return undone
+}
+
+func fileBefore(step plan.Step, id int32) (sha string) {
+	for _, a := range step.Actions {
+		if a.Kind == plan.Write && *a.Node == id {
+			sha = a.Before
+		}
+	}
+	return sha
 }
 
 // restore repeats a restoration whose entries were lost, because the service was killed while its journal was full.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
@@ -109,7 +110,8 @@ func (b restoreBuilder) previousFile(n config.Node) (facts.File, error) {
 	case !read:
 		return now, fmt.Errorf("the properties file of %s cannot be read", n.Name())
 	case !now.Exists, !slices.Contains([]string{write.After, write.Before, b.state.Nodes[n.ID].BeforeEdit}, now.SHA256):
-		return now, fmt.Errorf("the properties file of %s was edited", n.Name())
+		return now, fmt.Errorf("the properties file of %s was edited: undo that edit, or write the content that %s prints", n.Name(),
+			cmdline.For(b.In.Migration.Name, "migrator node file --node %v", n.ID).Code())
 	case emptied: // in a ZooKeeper mode, the broker would start without its records
 		return now, fmt.Errorf("a log directory of %s has no meta.properties", n.Name())
 	}

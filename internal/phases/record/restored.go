@@ -3,6 +3,7 @@ package record
 import (
 	"slices"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/phases/plan"
 )
 
@@ -30,6 +31,15 @@ func (s State) RestoredNodes() []int32 {
 		return nil
 	}
 	return s.Run.Restored.Nodes
+}
+
+// BesideRestoration are the other nodes of the step that the running restoration has suspended.
+func (s State) BesideRestoration() []int32 {
+	if !s.Restoring() {
+		return nil
+	}
+	step, _ := State{Run: s.Suspended.Run}.OpenStep()
+	return lists.Without(step.Batch, s.Run.Plan.Restarts)
 }
 
 func (s State) skips(step plan.Step, id int32) bool {
