@@ -53,7 +53,10 @@ func button(s status.Status, c commands.Command) Button {
 	}
 	// With a problem, the banner shows the commands of its remedies instead.
 	unlessProblem := func(command cmdline.Command) string {
-		return map[bool]string{true: command.String()}[s.Story.Problem == ""]
+		if s.Story.Problem != "" {
+			return ""
+		}
+		return command.String()
 	}
 	switch post(c.Name); c.Name {
 	case commands.Revert:
@@ -77,8 +80,9 @@ func button(s status.Status, c commands.Command) Button {
 	case commands.Retry:
 		b.Primary, b.line = true, unlessProblem(cmdline.For(s.Name, "migrator retry"))
 	default: // a pause is safe whatever the page shows, so it has no basis
-		delete(b.Fields, "basis")
-		b.line = map[bool]string{true: cmdline.For(s.Name, "migrator pause").String()}[len(s.Problems) == 0]
+		if delete(b.Fields, "basis"); len(s.Problems) == 0 {
+			b.line = cmdline.For(s.Name, "migrator pause").String()
+		}
 	}
 	return b
 }

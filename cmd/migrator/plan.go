@@ -31,8 +31,8 @@ func newPlanCommand() *cobra.Command {
 		Short: "show the next plan: its steps, property diffs, estimated time and digest",
 		Long: `plan reads the cluster and prints the next plan. It changes nothing. For the same cluster
 state and configuration, the digest equals that of the service. Only the service knows which
-soaks and drills have passed, and how long restarts take. If it responds, plan therefore prints
-the plan that it offers.
+soaks and drills have passed, how long restarts take, and whether a revert has changed the
+digests. If it responds, plan therefore prints the plan that it offers.
 
 Identical steps and diffs are printed once, and the summary warns of a node whose diff differs
 from the majority. plan exits 3 if a gate or a preflight finding blocks the next plan.
@@ -87,12 +87,14 @@ does not.`,
 			if b.runbook {
 				return b.print(cmd.OutOrStdout(), built, s, m)
 			}
+			service := serviceOf(cmd, m.Name, s.ClusterID)
+			built.Plan = built.Plan.After(service.Reverts)
 			shown := status.Planned(built.Plan, phases.NeedsApproval(m, built.Plan))
 			shown.Timing = schedule.Describe(m.Windows, built.Plan, time.Now())
 			withoutService(m).Summarize(shown, time.Now())
 			isNext := phase == "" && !built.Plan.Revert
 			if isNext {
-				shown = preferOffered(cmd, m.Name, s.ClusterID, shown)
+				shown = preferOffered(cmd, service, shown)
 			}
 			isBuilt := shown.Digest == built.Plan.Digest
 			if isBuilt {

@@ -17,11 +17,10 @@ const serviceTimeout = 3 * time.Second
 
 // preferOffered returns the service's plan in place of the one that was built from the cluster.
 // It keeps a different version of the same plan, which may preview a change to migrations.yaml.
-func preferOffered(cmd *cobra.Command, name, clusterID string, built *status.Plan) *status.Plan {
+func preferOffered(cmd *cobra.Command, s status.Status, built *status.Plan) *status.Plan {
 	note := func(format string, args ...any) { fmt.Fprintf(cmd.ErrOrStderr(), format+"\n", args...) }
-	s, err := serviceStatus(cmd, name)
 	switch {
-	case err != nil || s.ClusterID == nil || *s.ClusterID != clusterID:
+	case s.ClusterID == nil:
 		if built.Phase == cluster.DualWrite {
 			note("Only the service knows whether the soak and the drills have passed. --phase finalize shows the plan that follows them.")
 		}
@@ -37,14 +36,19 @@ func preferOffered(cmd *cobra.Command, name, clusterID string, built *status.Pla
 	return built
 }
 
-func serviceStatus(cmd *cobra.Command, name string) (status.Status, error) {
+// serviceOf returns an empty status unless a service responds that manages this cluster.
+func serviceOf(cmd *cobra.Command, name, clusterID string) status.Status {
 	c, err := newClient(cmd)
 	if err != nil {
-		return status.Status{}, err
+		return status.Status{}
 	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), serviceTimeout)
 	defer cancel()
-	return c.Status(ctx, name)
+	s, err := c.Status(ctx, name)
+	if err != nil || s.ClusterID == nil || *s.ClusterID != clusterID {
+		return status.Status{}
+	}
+	return s
 }
 
 // withoutService is what a summary can know from migrations.yaml alone.

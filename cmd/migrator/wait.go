@@ -44,7 +44,7 @@ name that state. It exits 1 when the timeout expires.`,
 			if err != nil {
 				return err // fail immediately if the service was never reachable
 			}
-			wasReversed := last.Reversed
+			reverts := last.Reverts
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGTERM, syscall.SIGINT)
 			defer stop()
 			if timeout > 0 {
@@ -78,7 +78,7 @@ name that state. It exits 1 when the timeout expires.`,
 			if last.InState(states) && !last.Critical() {
 				return nil
 			}
-			replaced := last.Reversed && !wasReversed // by a revert, whose end is not the one that was awaited
+			replaced := last.Reverts > reverts // by a revert, whose end is not the one that was awaited
 			return endOfWait(last, last.LastPlanCompleted() && !replaced || isFinished(last))
 		}),
 	}

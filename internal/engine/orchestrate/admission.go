@@ -111,8 +111,6 @@ func (c *commander) repeatsApproval(r request, table *commands.Input) (bool, err
 	switch halted := s.Paused || s.Blocked != nil || s.HeldForRevert(); {
 	case s.Run == nil || !r.approves(s.Run.Plan):
 		return false, nil
-	case r.Verb == Revert && len(s.Run.Settled) > 0: // the new plan can have the digest of the one that skips a broker
-		return false, nil
 	case halted || !r.At.IsZero():
 		return false, refuse("plan-runs", 3, "%s", table.DescribeRun())
 	default:

@@ -39,6 +39,7 @@ func (e *evaluator) makeOffer() offer {
 	if err != nil {
 		return offer{why: err.Error(), fault: err.Error()}
 	}
+	built.Plan = built.Plan.After(e.rec.state.Reverts)
 	return offer{built: &built}
 }
 

@@ -87,6 +87,20 @@ func TestApproval_OfAnApprovedPlanChangesNothing(t *testing.T) {
 	})
 }
 
+func TestApproval_IsNotRepeatedAfterARevert(t *testing.T) {
+	t.Parallel()
+	checkpointAt(t, "hybrid").fork(t, func(f *fixture) {
+		forward := withoutBasis(f.approvalShown())
+		f.reach(isOffered("dual-write"))
+		f.revert(cluster.Load)
+		back := orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load, Digest: f.m.Status().Plan.Digest, Confirm: f.cfg.Name}
+		f.reach(isOffered("hybrid"))
+		f.rejects(forward, "stale-digest")
+		f.reach(isOffered("dual-write"))
+		f.rejects(back, "stale-digest")
+	})
+}
+
 func TestOverride_IsRejectedIfItsSubjectsHaveChanged(t *testing.T) {
 	t.Parallel()
 	checkpointAt(t, "hybrid").fork(t, func(f *fixture) {

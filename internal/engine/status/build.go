@@ -96,7 +96,7 @@ func Build(in Input) Status {
 		s.ObservedAt = &in.Snapshot.Begun
 	}
 	s.RunStatus = runStatus(in)
-	s.Reversed, s.Uncommitted, s.RecentPlans = in.State.Reversed, in.State.Uncommitted(), in.State.Results
+	s.Reversed, s.Reverts, s.Uncommitted, s.RecentPlans = in.State.Reversed, in.State.Reverts, in.State.Uncommitted(), in.State.Results
 	s.Pausing = in.State.Paused && (s.RunStatus == Executing || s.RunStatus == Reverting)
 	s.Since = since(in, s.RunStatus)
 	for _, v := range in.Judgement.Verdicts {

@@ -64,8 +64,9 @@ type Status struct {
 	Story         Story              `json:"story"`
 	ETASeconds    *float64           `json:"eta_seconds"`
 	Attempt       int                `json:"attempt"`
-	Step          *StepView          `json:"step"`   // the open one
-	Manual        []Errand           `json:"manual"` // what a person is to do in the open step
+	Reverts       int                `json:"reverts,omitempty"` // how many were approved
+	Step          *StepView          `json:"step"`              // the open one
+	Manual        []Errand           `json:"manual"`            // what a person is to do in the open step
 	Gates         []Gate             `json:"gates"`
 	Overrides     []Override         `json:"overrides,omitempty"`
 	Nodes         []Node             `json:"nodes"`

@@ -213,7 +213,9 @@ func (s *State) approve(a Approved, e Event) {
 	if a.Plan.Is(plan.RevertRole, plan.NodeRole) { // they were given for the running or the offered plan
 		s.endTemporaryOverrides()
 	}
-	s.Cleanup = nil
+	if s.Cleanup = nil; a.Plan.Is(plan.RevertRole) {
+		s.Reverts++
+	}
 	if a.Plan.Is(plan.NodeRole) {
 		s.suspend(a)
 	} else {

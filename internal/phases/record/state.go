@@ -45,6 +45,7 @@ type State struct {
 	// Decisions and Results are the most recent ones, oldest first.
 	Decisions []Decision
 	Results   []PlanResult
+	Reverts   int // how many were approved, in any attempt
 
 	Short    map[string]int
 	Accepted []gates.Acceptance
