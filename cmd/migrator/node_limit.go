@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/engine/execute"
 	"migrator/internal/engine/observe"
+	"migrator/internal/phases/record"
 )
 
 func newRemoveLimitCommand() *cobra.Command {
@@ -20,8 +21,7 @@ func newRemoveLimitCommand() *cobra.Command {
 connection limit and stopping it. It needs an active controller, but no service. A running
 service removes the limit automatically.
 
-It deletes the broker's dynamic max.connections, max.connections.per.ip and
-max.connections.per.ip.overrides, and only if migrator has set them. If the broker had its
+It deletes only the dynamic max.connections configs that migrator has set. If the broker had its
 own values before, the service restores them at its next start.`,
 		Example: "  migrator node remove-limit payments",
 		Args:    cobra.MaximumNArgs(1),
@@ -48,7 +48,7 @@ own values before, the service restores them at its next start.`,
 			}
 			result := "No broker has migrator's connection limit."
 			for _, id := range log.Limited() {
-				if err := executor.RemoveLimit(cmd.Context(), id, nil); err != nil {
+				if err := executor.RemoveLimit(cmd.Context(), id, record.Limit{}.Undo(log, id)); err != nil {
 					return fmt.Errorf("remove the connection limit of broker %d: %w", id, err)
 				}
 				result = "Removed the connection limit of broker " + humanize.Numbers(log.Limited()) + "."

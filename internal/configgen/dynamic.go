@@ -42,12 +42,10 @@ func Told(key, value string) *string {
 func EffectiveDynamic(id int32, all map[string]map[string]*string) []Dynamic {
 	found := map[string]Dynamic{}
 	for _, entity := range []string{allBrokers, strconv.Itoa(int(id))} {
-		var temporary map[string]*string // in a file, migrator's connection limit would be permanent
-		if cluster.HasConnectionLimit(all[entity]) {
-			temporary = cluster.ConnectionLimit()
-		}
+		limited := cluster.HasConnectionLimit(all[entity])
 		for key, value := range all[entity] {
-			if temporary[key] != nil || isIgnoredDynamic(key, value, entity == allBrokers) {
+			temporary := limited && value != nil && cluster.IsConnectionLimit(key, *value) // in a file, it would be permanent
+			if temporary || isIgnoredDynamic(key, value, entity == allBrokers) {
 				continue
 			}
 			d := Dynamic{Key: key, Secret: value == nil, From: dynamicRoot + entity}

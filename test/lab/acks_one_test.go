@@ -16,6 +16,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
@@ -202,8 +203,7 @@ func TestProtectedStop_ServiceIsKilledAtEachStep(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, config := range described[0].Configs {
-			limit := cluster.ConnectionLimit()[config.Key]
-			isLimit := limit != nil && config.MaybeValue() == *limit
+			isLimit := config.Source == kmsg.ConfigSourceDynamicBrokerConfig && cluster.IsConnectionLimit(config.Key, config.MaybeValue())
 			if isLimit || config.Key == ownKey && config.MaybeValue() != ownValue {
 				t.Errorf("broker %d has %s=%s", id, config.Key, config.MaybeValue())
 			}

@@ -115,7 +115,7 @@ func (i idle) CreateStates(ctx context.Context, t execute.Task) (execute.Result,
 	return i.Do(ctx, t)
 }
 
-func (idle) RemoveLimit(context.Context, int32, map[string]string) error {
+func (idle) RemoveLimit(context.Context, int32, map[string]*string) error {
 	return errors.New("an idle cluster has no connection limit")
 }
 

@@ -41,13 +41,16 @@ func (e *Executor) disconnectClients(ctx context.Context, t Task, n config.Node)
 	ctx, cancel := context.WithTimeout(ctx, e.m.Gates.MaxFactAge*4/5) // the stop needs the rest of the permit's lifetime
 	defer cancel()
 	t.report(Progress{Text: "disconnecting its clients with a connection limit"})
-	if err := e.alterBroker(ctx, n.ID, cluster.ConnectionLimit()); err != nil {
-		return fmt.Errorf("set the connection limit that protects its records with acks=1: %w", err)
+	log, _ := t.Snapshot.Log.Get()
+	for _, change := range log.ConnectionLimit(n.ID) {
+		if err := e.alterBroker(ctx, n.ID, change); err != nil {
+			return fmt.Errorf("set the connection limit that protects its records with acks=1: %w", err)
+		}
+		if e.passLogEnd(ctx) != nil {
+			return fmt.Errorf("dual write has not delivered the connection limit within gates.max_fact_age (%s)", e.m.Gates.MaxFactAge)
+		}
+		e.awaitQuiet(ctx, t.Snapshot, n.ID)
 	}
-	if e.passLogEnd(ctx) != nil {
-		return fmt.Errorf("dual write has not delivered the connection limit within gates.max_fact_age (%s)", e.m.Gates.MaxFactAge)
-	}
-	e.awaitQuiet(ctx, t.Snapshot, n.ID)
 	t.report(Progress{Text: "stopping it with a connection limit, which is removed afterward"})
 	time.AfterFunc(limitGrace, t.ReleaseLimit)
 	return nil
@@ -81,10 +84,10 @@ func (e *Executor) awaitQuiet(ctx context.Context, snap facts.Snapshot, leader i
 }
 
 // RemoveLimit restores the dynamic configs that a connection limit has replaced.
-func (e *Executor) RemoveLimit(ctx context.Context, broker int32, previous map[string]string) error {
+func (e *Executor) RemoveLimit(ctx context.Context, broker int32, undo map[string]*string) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second) // the next try may find another controller
 	defer cancel()
-	return e.alterBroker(ctx, broker, cluster.WithoutConnectionLimit(previous))
+	return e.alterBroker(ctx, broker, undo)
 }
 
 func (e *Executor) alterBroker(ctx context.Context, broker int32, change map[string]*string) error {

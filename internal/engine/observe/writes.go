@@ -144,5 +144,6 @@ func (o *Observer) compareWrites(ctx context.Context, address string, led []*fac
 // limitRefusal asks whether migrator may set a connection limit. Any broker stands for all.
 func (o *Observer) limitRefusal(ctx context.Context, s facts.Snapshot) (string, error) {
 	log, _ := s.Log.Get()
-	return o.sources.controllers.configRefusal(ctx, log.Leader, o.m.Inventory().Brokers[0].ID, cluster.ConnectionLimit())
+	broker := o.m.Inventory().Brokers[0].ID
+	return o.sources.controllers.configRefusal(ctx, log.Leader, broker, log.ConnectionLimit(broker)[0])
 }

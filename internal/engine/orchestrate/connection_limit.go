@@ -34,13 +34,13 @@ func (x *runner) removeLimits(ctx context.Context, brokers []int32) {
 		log, settled := x.eval.Snapshot.Log.Fresh(limit.Changed.Add(2 * x.cfg.Gates.MaxFactAge)).Get()
 		absent := settled && !slices.Contains(log.Limited(), id)
 		newest, _ := x.eval.Snapshot.Log.Get()
-		values := limit.ToRestore(newest, id)
+		undo := limit.Undo(newest, id)
 		acting, _ := x.begin(ctx, a.ID)
 		go func() {
 			defer panics.Contain(ctx)
 			err := checkLock(acting)
 			if err == nil {
-				err = x.deps.Executor.RemoveLimit(acting, id, values)
+				err = x.deps.Executor.RemoveLimit(acting, id, undo)
 			}
 			if absent {
 				err = nil

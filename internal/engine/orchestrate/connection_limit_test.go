@@ -125,9 +125,11 @@ func TestProtectedStop_EndsItsLimit(t *testing.T) {
 	t.Parallel()
 	checkpointOf(t, "hybrid", withAcksOne()).forkEach(t, map[string]func(*fixture){
 		"and restores the broker's own values": func(f *fixture) {
-			own := map[string]string{"max.connections": "5000", "num.io.threads": "9"}
+			own := map[string]string{"max.connections": "5000", "listener.name.plaintext.max.connections": "4000", "num.io.threads": "9"}
 			for id := range int32(3) {
-				f.c.AlterBroker(id+1, cluster.WithoutConnectionLimit(own))
+				for key, value := range own {
+					f.c.AlterBroker(id+1, map[string]*string{key: &value})
+				}
 			}
 			f.awaitPoll()
 			f.limitsUntil("dual-write")

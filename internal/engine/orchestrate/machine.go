@@ -45,7 +45,7 @@ type Executor interface {
 	// CreateScramGuards is used only outside a plan.
 	CreateScramGuards(ctx context.Context, snap facts.Snapshot, mechanisms []string) error
 	// RemoveLimit is used only outside a plan.
-	RemoveLimit(ctx context.Context, broker int32, previous map[string]string) error
+	RemoveLimit(ctx context.Context, broker int32, undo map[string]*string) error
 	// NotifyTokens is used only outside a plan.
 	NotifyTokens(ctx context.Context, ids []string) error
 	// ApplyConfigs is used only outside a plan.

@@ -33,7 +33,7 @@ func describeConnectionLimits(in *Input, subjects []subject) Problem {
 		p.Nodes = append(p.Nodes, s.id)
 	}
 	p.Headline = nodesAre(in, p.Nodes) + " unable to serve clients because of migrator's connection limit."
-	const limit = "migrator sets max.connections=1 for the seconds before a stop, and has not been able to remove it."
+	const limit = "migrator sets max.connections for the seconds before a stop, and has not been able to remove it."
 	switch {
 	case !in.Snapshot.Log.Known():
 		p.Cause = humanize.Sentences(limit, "The removal needs an active controller.")

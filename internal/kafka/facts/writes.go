@@ -55,6 +55,15 @@ func (s Snapshot) LosesAtStop(leader int32) map[int32][]*Partition {
 	return exposed
 }
 
+// ConnectionLimit returns cluster.ConnectionLimit for the listeners that a broker has registered.
+func (l Log) ConnectionLimit(broker int32) []map[string]*string {
+	var listeners []string
+	for _, e := range l.Image.Brokers[broker].Endpoints {
+		listeners = append(listeners, e.Name)
+	}
+	return cluster.ConnectionLimit(listeners...)
+}
+
 // Limited returns the brokers that have migrator's connection limit in this metadata log.
 func (l Log) Limited() []int32 {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(l.Image.BrokerConfigs)), func(id int32) bool {

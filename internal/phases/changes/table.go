@@ -76,7 +76,8 @@ var table = []Change{{
 	Why:  "Restarted brokers get their leaders back without stalling producers.", Undo: nothingToUndo,
 }, {
 	ID: ConnectionLimit, Scope: Tuned, Temporary: true, Name: "a connection limit just before a broker's stop",
-	What: "A broker's dynamic `max.connections`, `max.connections.per.ip` and `max.connections.per.ip.overrides` disconnect its clients.",
+	What: "A broker's dynamic `max.connections`, `max.connections.per.ip` and `max.connections.per.ip.overrides` disconnect its clients. " +
+		"With one listener, that listener's own `max.connections` is set too.",
 	When: "For the seconds of a stop in `hybrid`, if the broker may have producers with `acks=1`",
 	Why:  "It would [acknowledge records that its successor never gets](../performance.md#producers-with-acks1).",
 	Undo: "The service restores the previous values before the start. Without a service, run `migrator node remove-limit`.",

@@ -1,7 +1,6 @@
 package record
 
 import (
-	"maps"
 	"time"
 
 	"migrator/internal/kafka/cluster"
@@ -17,7 +16,7 @@ type Limit struct {
 // NewLimit returns the limit for a broker with these dynamic configs.
 func NewLimit(log facts.Log, broker int32) *Limit {
 	l := Limit{Previous: map[string]string{}}
-	for key := range cluster.ConnectionLimit() {
+	for key := range log.ConnectionLimit(broker)[0] {
 		if value, set := log.Image.BrokerConfigs[broker][key]; set {
 			l.Previous[key] = value
 		}
@@ -25,16 +24,19 @@ func NewLimit(log facts.Log, broker int32) *Limit {
 	return &l
 }
 
-// ToRestore returns the values that replace the limit. One that an operator has set meanwhile is kept.
-func (l Limit) ToRestore(log facts.Log, broker int32) map[string]string {
-	values := map[string]string{}
-	maps.Copy(values, l.Previous)
-	for key, limited := range cluster.ConnectionLimit() {
-		if value, set := log.Image.BrokerConfigs[broker][key]; set && value != *limited {
-			values[key] = value
+// Undo returns the change that ends the limit, in which nil deletes a key. A value that an operator has set meanwhile is kept.
+func (l Limit) Undo(log facts.Log, broker int32) map[string]*string {
+	change := map[string]*string{}
+	for key := range log.ConnectionLimit(broker)[0] {
+		value, set := log.Image.BrokerConfigs[broker][key]
+		if !set || cluster.IsConnectionLimit(key, value) {
+			value, set = l.Previous[key]
+		}
+		if change[key] = nil; set {
+			change[key] = &value
 		}
 	}
-	return values
+	return change
 }
 
 // NodeLimit is the last connection limit of a broker.

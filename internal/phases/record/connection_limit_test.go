@@ -1,7 +1,7 @@
 package record
 
 import (
-	"maps"
+	"reflect"
 	"testing"
 
 	"migrator/internal/kafka/cluster"
@@ -12,8 +12,9 @@ import (
 func TestLimit_RestoresPreviousValuesButKeepsNewerOnes(t *testing.T) {
 	limit := Limit{Previous: map[string]string{"max.connections": "500", "max.connections.per.ip": "50"}}
 	inLog := map[string]string{"max.connections": "7000", "max.connections.per.ip": "0", cluster.LimitMarkKey: cluster.LimitMark}
-	got := limit.ToRestore(facts.Log{Image: kraftlog.Image{BrokerConfigs: map[int32]map[string]string{2: inLog}}}, 2)
-	if want := map[string]string{"max.connections": "7000", "max.connections.per.ip": "50"}; !maps.Equal(got, want) {
+	got := limit.Undo(facts.Log{Image: kraftlog.Image{BrokerConfigs: map[int32]map[string]string{2: inLog}}}, 2)
+	want := map[string]*string{"max.connections": new("7000"), "max.connections.per.ip": new("50"), cluster.LimitMarkKey: nil}
+	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -16,7 +17,7 @@ import (
 )
 
 // RuleAcksOne: no leader moves from a ZooKeeper-mode broker to a KRaft-mode one while it takes records with acks=1.
-// RuleLimit: no broker starts with a connection limit.
+// RuleLimit: no broker starts with a connection limit, or stops with one that holds its shutdown.
 const (
 	RuleAcksOne Rule = "acks-one"
 	RuleLimit   Rule = "limit"
@@ -25,9 +26,10 @@ const (
 // brokerConfigs are the dynamic configs of single brokers in the metadata log. Its maps are replaced, never modified.
 type brokerConfigs struct {
 	byID    map[int32]map[string]string
-	written bool   // dual write has copied them to ZooKeeper
-	refusal string // of every change
-	acksOne string // the topic with such a producer
+	drained []int32 // have had max.connections=0 in their current limit; with 1, a client stays connected
+	written bool    // dual write has copied them to ZooKeeper
+	refusal string  // of every change
+	acksOne string  // the topic with such a producer
 }
 
 // RefuseBrokerConfigs makes a policy reject every change of a broker's configs, or none if why is empty.
@@ -73,7 +75,11 @@ func (c *Cluster) alterBroker(id int32, change map[string]*string) {
 			own[key] = *value
 		}
 	}
-	all[id] = own
+	if all[id] = own; own["max.connections"] == "0" {
+		c.configs.drained = append(slices.Clip(c.configs.drained), id)
+	} else if own[cluster.LimitMarkKey] == "" {
+		c.configs.drained = lists.Without(c.configs.drained, []int32{id})
+	}
 	c.configs.byID, c.configs.written = all, false
 	c.quorum.record()
 }
@@ -112,13 +118,16 @@ func (c *Cluster) auditMove(topic string, from *node, successors ...int32) {
 	if topic != c.configs.acksOne || from == nil {
 		return
 	}
-	acknowledges := from.serves() && !c.refusesClients(from)
+	acknowledges := from.serves() && (!c.refusesClients(from) || !slices.Contains(c.configs.drained, from.ID))
 	if acknowledges && !inKRaftMode(from.ID) && slices.ContainsFunc(successors, inKRaftMode) {
 		c.violate(RuleAcksOne, "%s acknowledges records of %s that its successor no longer fetches", from.Name(), topic)
 	}
 }
 
 func (c *Cluster) auditStopOfLeader(n *node, step plan.Step) {
+	if c.configs.byID[n.ID]["max.connections"] == "0" {
+		c.violate(RuleLimit, "%s cannot shut down with max.connections=0", n.Name())
+	}
 	for _, p := range c.describe().partitions {
 		if !p.HasLeader || p.Leader != n.ID {
 			continue
@@ -149,6 +158,6 @@ func (a admin) LogEnds(ctx context.Context, _ string, _ []*facts.Partition) (map
 }
 
 // RemoveLimit restores a broker's dynamic configs.
-func (l *Life) RemoveLimit(ctx context.Context, broker int32, previous map[string]string) error {
-	return l.executor().RemoveLimit(ctx, broker, previous)
+func (l *Life) RemoveLimit(ctx context.Context, broker int32, undo map[string]*string) error {
+	return l.executor().RemoveLimit(ctx, broker, undo)
 }
