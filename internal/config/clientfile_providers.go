@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/childenv"
 	"migrator/internal/base/textfile"
 	"migrator/internal/configgen"
 )
@@ -39,6 +40,7 @@ func provide(class, path, key string) (string, error) {
 	switch strings.TrimPrefix(class, "org.apache.kafka.common.config.provider.") {
 	case "EnvVarConfigProvider":
 		if value, set := os.LookupEnv(key); set {
+			childenv.Hide(key)
 			return value, nil
 		}
 		return "", fmt.Errorf("the variable %s is not set for this process", key)

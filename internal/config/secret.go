@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"github.com/goccy/go-yaml/ast"
+
+	"migrator/internal/base/childenv"
 )
 
 // SecretSource says where a secret is kept; the file never holds one itself.
@@ -110,7 +112,7 @@ func (c *checker) secret(at string, raw rawSecret) *SecretSource {
 	switch {
 	case raw.env.set:
 		out.Env, _ = c.required(at+".env", raw.env, "the name of an environment variable")
-		if strings.ContainsAny(out.Env, "= \x00") {
+		if childenv.Hide(out.Env); strings.ContainsAny(out.Env, "= \x00") {
 			c.add(at+".env", "not a valid environment variable name")
 		}
 	case raw.file.set:

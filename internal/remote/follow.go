@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"strings"
 	"sync"
 	"syscall"
 	"time"
 
+	"migrator/internal/base/childenv"
 	"migrator/internal/remote/sshlink"
 )
 
@@ -106,7 +106,7 @@ func (p process) follow(ctx context.Context, script string, argv []string, redac
 	whole := behind(p.prefix, behind([]string{"sh", "-c", script, "sh", f.mark}, argv))
 	cmd := exec.Command(whole[0], whole[1:]...)
 	cmd.Stdout, cmd.Stderr = f.stdout, f.stderr
-	cmd.Env = childEnv(os.Environ())
+	cmd.Env = childenv.Environ()
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.WaitDelay = leaveAfter
 	stdin, err := cmd.StdinPipe()

@@ -6,10 +6,11 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"syscall"
 	"time"
+
+	"migrator/internal/base/childenv"
 )
 
 // Run starts argv in a session of its own with its output in files. A pipe
@@ -29,7 +30,7 @@ func (l *Local) Run(ctx context.Context, argv []string) (Result, error) {
 
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Stdout, cmd.Stderr = out.stdout.file, out.stderr.file
-	cmd.Env = append(childEnv(os.Environ()), l.Env...)
+	cmd.Env = append(childenv.Environ(), l.Env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {
 		return Result{}, &NotStartedError{Argv: l.redacted(argv), Err: err}
@@ -92,11 +93,6 @@ func setExit(r *Result, state *os.ProcessState, waitErr error) error {
 	}
 	r.Exit = state.ExitCode()
 	return nil
-}
-
-// childEnv keeps the service's own settings, its token among them, from nodes.
-func childEnv(env []string) []string {
-	return slices.DeleteFunc(slices.Clone(env), func(e string) bool { return strings.HasPrefix(e, "MIGRATOR_") })
 }
 
 func (l *Local) redacted(argv []string) []string { return l.Redact.argv(argv) }

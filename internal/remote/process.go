@@ -3,11 +3,12 @@ package remote
 import (
 	"bytes"
 	"context"
-	"os"
 	"os/exec"
 	"strings"
 	"syscall"
 	"time"
+
+	"migrator/internal/base/childenv"
 )
 
 // leaveAfter is how long a process that was killed may hold our end of its
@@ -32,7 +33,7 @@ func (p process) run(ctx context.Context, argv []string, stdin []byte, limit int
 	if len(stdin) > 0 {
 		cmd.Stdin = bytes.NewReader(stdin)
 	}
-	cmd.Env = append(childEnv(os.Environ()), p.env...)
+	cmd.Env = append(childenv.Environ(), p.env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = leaveAfter

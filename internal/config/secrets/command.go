@@ -5,13 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"migrator/internal/base/childenv"
 	"migrator/internal/base/limit"
 )
 
@@ -122,8 +121,7 @@ func runCommand(argv []string) (string, error) {
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
 	cmd.Stdout = &capped{to: &out}
 	cmd.WaitDelay = time.Second // a child that keeps the output open cannot hold us
-	// The service's own token is no business of a script that fetches another secret.
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(e string) bool { return strings.HasPrefix(e, "MIGRATOR_TOKEN=") })
+	cmd.Env = childenv.Environ()
 	err := cmd.Run()
 	var exit *exec.ExitError
 	switch {

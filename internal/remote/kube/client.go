@@ -21,6 +21,7 @@ import (
 	"syscall"
 	"time"
 
+	"migrator/internal/base/childenv"
 	"migrator/internal/base/limit"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
@@ -116,6 +117,7 @@ func (c *client) proxy(ctx context.Context) (string, error) {
 	socket := filepath.Join(dir, "api")
 	argv := append(append([]string{"-c", proxyScript, "sh", dir}, c.kubectl...), "proxy", "--append-server-path", "--unix-socket="+socket)
 	cmd := exec.Command("sh", argv...) // it outlives ctx
+	cmd.Env = childenv.Environ()
 	// An interrupt at the terminal must not end it while a stopped pod still has to be started.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	output, into := io.Pipe()

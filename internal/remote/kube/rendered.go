@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/childenv"
 	"migrator/internal/base/limit"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config/secrets"
@@ -119,6 +120,7 @@ func releaseOf(m metadata) string {
 // run returns the output of a program on this host.
 func run(ctx context.Context, stdin []byte, argv ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
+	cmd.Env = childenv.Environ()
 	var out, complaint boundedOutput
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(stdin), &out, &complaint
 	err := cmd.Run()
