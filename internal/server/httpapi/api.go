@@ -73,7 +73,7 @@ type Service interface {
 // Options are what a server is started with.
 type Options struct {
 	Listen string         // host:port; port 0 takes a free one
-	Token  config.Secret  // with no Users and none of it nothing is asked for, and only loopback is listened on
+	Token  config.Secret  // without it and Users, only local accounts are admitted, on loopback
 	Users  []config.User  // people with tokens of their own
 	Pages  config.Service // where people log in on the page
 	Log    *slog.Logger
@@ -160,7 +160,7 @@ func New(s Service, o Options) (*Server, error) {
 		return nil, err
 	}
 	if public.remote() && door.open() && o.Pages.Login == nil {
-		o.Log.Warn("authentication is off: every client of the reverse proxy can run commands; set service.users, service.login or MIGRATOR_TOKEN", "url", o.Pages.URL)
+		o.Log.Warn("the reverse proxy's clients all count as its account; set service.users, service.login or MIGRATOR_TOKEN", "url", o.Pages.URL)
 	}
 	page, err := web.New()
 	if err != nil {
@@ -202,7 +202,7 @@ func (s *Server) Serve(ctx context.Context) error {
 	if s.socket == nil {
 		return errors.New("serve: no listener is open")
 	}
-	server := &http.Server{Handler: s.echo, ReadHeaderTimeout: headerLimit, ErrorLog: slog.NewLogLogger(s.opts.Log.Handler(), slog.LevelDebug)}
+	server := &http.Server{Handler: s.echo, ConnContext: withPeer, ReadHeaderTimeout: headerLimit, ErrorLog: slog.NewLogLogger(s.opts.Log.Handler(), slog.LevelDebug)}
 	server.RegisterOnShutdown(func() { close(s.stop) })
 	ended := make(chan error, 1)
 	go func() { ended <- server.Serve(s.socket) }()

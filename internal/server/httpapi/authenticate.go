@@ -20,11 +20,13 @@ import (
 )
 
 // caller identifies the sender of a request. The zero value is a client that has the service token
-// or needs no token. It has all permissions, and its self-reported name is trusted.
+// or a trusted account. It has all permissions, and its self-reported name is trusted.
 type caller struct {
 	name  string
 	role  config.Role // empty grants all permissions
 	grant string      // see config.Grants
+	// account is the trusted one that has connected. It is the default for the self-reported name.
+	account string
 }
 
 // maxCachedTokens bounds the cache of valid tokens.
@@ -116,6 +118,9 @@ func (s *Server) token(next echo.HandlerFunc) echo.HandlerFunc {
 			return next(c)
 		}
 		door := s.door.Load()
+		if door.open() && s.sessions.provider == nil {
+			return s.asLocalAccount(c, next)
+		}
 		if sess := s.sessions.of(c.Request()); sess != nil && door.grants.Login != nil && sess.Policy == door.policy {
 			c.Set(callerKey, caller{name: sess.Name, role: sess.Role, grant: door.grants.Login.Grant(sess.Role)})
 			return s.inSession(c, sess, next)
@@ -157,7 +162,7 @@ func rateLimitProblem(c echo.Context, wait time.Duration) error {
 // about to log in have no token.
 func (s *Server) allowsAnonymous(path string) bool {
 	if s.sessions.provider == nil {
-		return s.door.Load().open() || path == healthPath
+		return path == healthPath
 	}
 	return slices.Contains([]string{healthPath, loginPath, callbackPath, logoutPath}, path) || strings.HasPrefix(path, "/static/")
 }

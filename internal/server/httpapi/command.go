@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"mime"
@@ -232,7 +233,7 @@ func actor(c echo.Context, o order) string {
 	if user, _, ok := c.Request().BasicAuth(); ok && name == "" {
 		name = user
 	}
-	if name == "" && isForm(c) {
+	if name = cmp.Or(name, callerOf(c).account); name == "" && isForm(c) {
 		name = "dashboard at " + c.RealIP()
 	}
 	if name == "" {

@@ -19,6 +19,8 @@ const maxBody = 64 << 10
 // eventsPath is a stream: to compress it would hold events back.
 const eventsPath = "/api/v1/events"
 
+const metricsPath = "/metrics"
+
 const statusPath = "/api/v1/migrations/:name"
 
 func (s *Server) routes() *echo.Echo {
@@ -32,7 +34,7 @@ func (s *Server) routes() *echo.Echo {
 	e.Use(middleware.GzipWithConfig(middleware.GzipConfig{MinLength: 1 << 10, Skipper: func(c echo.Context) bool { return c.Path() == eventsPath || handed(c.Path()) }}))
 	s.register(e, s.operations())
 	get := func(path string, h echo.HandlerFunc) { handle(e, http.MethodGet, path, h) }
-	get("/metrics", echo.WrapHandler(s.metrics()))
+	get(metricsPath, echo.WrapHandler(s.metrics()))
 	if s.sessions.provider != nil {
 		e.GET(loginPath, s.login)
 		e.GET(callbackPath, s.loggedIn)
