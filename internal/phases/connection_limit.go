@@ -8,8 +8,10 @@ import (
 	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
+	"migrator/internal/phases/restartorder"
 )
 
 // LimitFor returns the connection limit that must precede a permitted stop, or nil. A stop goes
@@ -17,7 +19,9 @@ import (
 func LimitFor(m config.Migration, step plan.Step, stop plan.Action, snap facts.Snapshot) *record.Limit {
 	writes, _ := snap.Writes.Get()
 	unprotected := m.FollowsGuide() || writes.LimitRefused != "" && step.RisksAcksOne
-	if unprotected || len(snap.LosesAtStop(*stop.Node)) == 0 {
+	running, known := snap.Running[*stop.Node].Get()
+	down := known && !running
+	if unprotected || down || len(snap.LosesAtStop(*stop.Node)) == 0 {
 		return nil
 	}
 	log, _ := snap.Log.Get()
@@ -41,4 +45,25 @@ func ruleConnectionLimit(s record.State, in Situation, _ time.Time) (Decision, b
 	d := Decision{Verb: RemoveLimit, Step: step, Brokers: StrayLimits(s, in)}
 	d.Why = "removing the connection limit of broker " + humanize.Numbers(d.Brokers)
 	return d, len(d.Brokers) > 0 && in.Snapshot.Log.Known()
+}
+
+// limitSets keeps some gates of a stop evaluated while its connection limit takes effect. The limit itself fails the others.
+func limitSets(s record.State, step plan.Step) []gates.Set {
+	if !slices.ContainsFunc(step.Batch, func(id int32) bool { return s.Nodes[id].Limit.Active }) {
+		return nil
+	}
+	kept := slices.DeleteFunc(slices.Clone(restartorder.GatesBefore(s, step)), func(gate string) bool {
+		return gate != gates.NoOtherDown && gate != gates.ScramReplay
+	})
+	return []gates.Set{{Key: gates.StepKey(step.ID, "limit"), Blocks: "the stop in step " + step.ID, Gates: kept, Need: 1}}
+}
+
+// FailsDuringLimit returns a gate that has begun to fail between a connection limit and its stop, or "".
+func FailsDuringLimit(step plan.Step, j gates.Judgement) string {
+	for _, v := range j.Verdicts {
+		if v.Result == gates.Fail && !v.Accepted && slices.Contains(v.Sets, gates.StepKey(step.ID, "limit")) {
+			return v.Gate
+		}
+	}
+	return ""
 }

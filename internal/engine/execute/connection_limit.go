@@ -35,14 +35,14 @@ const (
 // disconnectClients keeps a ZooKeeper-mode leader from acknowledging records after its successors
 // have stopped fetching. The runner removes the limit, whatever the outcome.
 func (e *Executor) disconnectClients(ctx context.Context, t Task, n config.Node) error {
-	if err := t.Permit.Prepare(ctx); err != nil {
-		return err
-	}
 	ctx, cancel := context.WithTimeout(ctx, e.m.Gates.MaxFactAge*4/5) // the stop needs the rest of the permit's lifetime
 	defer cancel()
 	t.report(Progress{Text: "disconnecting its clients with a connection limit"})
 	log, _ := t.Snapshot.Log.Get()
 	for _, change := range log.ConnectionLimit(n.ID) {
+		if err := t.Permit.Prepare(ctx); err != nil {
+			return err
+		}
 		if err := e.alterBroker(ctx, n.ID, change); err != nil {
 			return fmt.Errorf("set the connection limit that protects its records with acks=1: %w", err)
 		}

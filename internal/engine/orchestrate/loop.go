@@ -39,6 +39,7 @@ func (m *Machine) loop(ctx context.Context) error {
 			return ctx.Err()
 		case <-drain:
 			m.run.draining, drain = true, nil
+		case <-m.reconfigured:
 		case <-broken:
 			m.run.draining, broken = true, nil
 		case s := <-m.poll.snapshots:

@@ -175,8 +175,9 @@ type Machine struct {
 	proposal  atomic.Pointer[Proposal]
 	fit       proposalFit
 
-	commands chan request
-	drain    chan struct{}
+	commands     chan request
+	drain        chan struct{}
+	reconfigured chan struct{}
 }
 
 func newMachine(cfg config.Migration, deps Deps) *Machine {
@@ -203,6 +204,7 @@ func newMachine(cfg config.Migration, deps Deps) *Machine {
 	m.canary = &canaryRunner{env: m.env, rec: m.rec, eval: m.eval}
 	m.run = &runner{lockLost: new(atomic.Bool), env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, canary: m.canary,
 		busy: map[string]*inFlight{}, results: make(chan performed), marks: logMarker{observer: deps.Observer, done: make(chan logMarks, 1)}}
+	m.reconfigured = make(chan struct{}, 1)
 	m.cmds = &commander{repaired: make(chan error, 1), env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, run: m.run}
 	m.cmds.table = func() *commands.Input { return m.statusInput().Commands() }
 	m.repair = &stateRepair{autoRepair: autoRepair{run: m.run}}

@@ -50,6 +50,13 @@ func (x *runner) cancelPending() {
 		x.revocable.Revoke("the service is stopping")
 	case s.Paused:
 		x.revocable.Revoke("the migration was paused")
+	case len(x.protectedBrokers()) > 0: // seconds pass between the limit and the stop
+		step, _ := s.OpenStep()
+		if gate := phases.FailsDuringLimit(step, x.eval.Judgement); gate != "" {
+			x.revocable.Revoke("the gate " + gate + " fails")
+		} else if hold := x.stepHold(step); hold != nil {
+			x.revocable.Revoke(hold.Why)
+		}
 	}
 }
 
