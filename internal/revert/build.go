@@ -58,7 +58,32 @@ func ChooseFor(in Inputs) Choice {
 	if in.Snapshot = in.settled(); in.Plan.Journey {
 		return routeToSoftware(in)
 	}
-	return Choose(in.Snapshot, in.Migration.Inventory(), in.Plan.To, in.State)
+	choice := Choose(in.Snapshot, in.Migration.Inventory(), in.Plan.To, in.State)
+	enablesMigration := slices.ContainsFunc(in.Plan.Steps, func(s catalog.Step) bool {
+		return s.Kind == plan.FlagBack && slices.Contains(choice.Steps, s.ID)
+	})
+	if choice.Refused == "" && enablesMigration {
+		choice.Refused, choice.Unknown = in.whyNoRestartWithFlag()
+	}
+	return choice
+}
+
+// whyNoRestartWithFlag protects the active controller, which is never restarted to enable migration again.
+func (in Inputs) whyNoRestartWithFlag() (why string, unknown bool) {
+	controllers := in.Migration.Inventory().Controllers
+	leader, known := in.Snapshot.Leader(controllers).Get()
+	for _, n := range controllers {
+		switch {
+		case FlagOf(in.Snapshot, n) != LacksRunning:
+		case !known:
+			return fmt.Sprintf("controller %d runs with migration disabled, and the active controller is unknown; "+
+				"the active controller must not be restarted", n.ID), true
+		case n.ID == leader.ID:
+			return fmt.Sprintf("the active controller %d runs with migration disabled while ZkMigrationState is MIGRATION: "+
+				"do not restart any node, and check its server log", n.ID), false
+		}
+	}
+	return "", false
 }
 
 // settled leaves out how brokers ran before the last action of the running plan. A broker that it
@@ -188,9 +213,6 @@ func (b *backBuilder) flagBack(of plan.Step) error {
 		if lack == LacksNothing {
 			continue
 		}
-		if err := b.mayRestart(n, lack); err != nil {
-			return err
-		}
 		before, after, diff, err := b.Undoing(b.lastMigratingFile(n)).Render(n, cluster.KRaftMigrating)
 		if err != nil {
 			return err
@@ -212,21 +234,6 @@ func (b *backBuilder) flagBack(of plan.Step) error {
 			step.Before, step.Done = slices.DeleteFunc(slices.Clone(step.Before), waitsForMigration), slices.DeleteFunc(step.Done, waitsForMigration)
 		}
 		b.Add(step)
-	}
-	return nil
-}
-
-// mayRestart: the leader is never restarted, so who leads must be known.
-func (b *backBuilder) mayRestart(n config.Node, lack Lack) error {
-	if lack != LacksRunning {
-		return nil
-	}
-	leader, ok := b.in.Snapshot.Leader(b.in.Migration.Inventory().Controllers).Get()
-	switch {
-	case !ok:
-		return fmt.Errorf("controller %d runs with migration disabled, and the active controller is unknown; the active controller must not be restarted", n.ID)
-	case n.ID == leader.ID:
-		return fmt.Errorf("the active controller %d runs with migration disabled while ZkMigrationState is MIGRATION: do not restart any node, and check its server log", n.ID)
 	}
 	return nil
 }

@@ -162,9 +162,9 @@ func (c *commander) refusePending() {
 	if c.repair != nil && c.repair.started {
 		c.finishRepair(<-c.repaired)
 	}
-	c.giveAnswers()
 	for _, w := range c.pending {
-		w.reply <- refuse("stopping", 5, "the service is stopping")
+		c.answer(w.request, refuse("stopping", 5, "the service is stopping"))
 	}
+	c.giveAnswers()
 	c.pending = nil
 }
