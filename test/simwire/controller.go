@@ -43,10 +43,10 @@ func (k *controllers) alterBrokers(req *kmsg.IncrementalAlterConfigsRequest) bod
 		for _, c := range wanted.Configs {
 			change[c.Name] = c.Value
 		}
-		if id, err := strconv.ParseInt(wanted.ResourceName, 10, 32); err == nil && wanted.ResourceType == kmsg.ConfigResourceTypeBroker {
-			k.c.AlterBroker(int32(id), change)
-		} else {
+		if id, err := strconv.ParseInt(wanted.ResourceName, 10, 32); err != nil || wanted.ResourceType != kmsg.ConfigResourceTypeBroker {
 			r.ErrorCode = kerr.InvalidRequest.Code
+		} else if !req.ValidateOnly {
+			k.c.AlterBroker(int32(id), change)
 		}
 		resp.Resources = append(resp.Resources, r)
 	}

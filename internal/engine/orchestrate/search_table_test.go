@@ -34,8 +34,9 @@ func (h *hosts) sendAudited(ctx context.Context, c orchestrate.Command) error {
 	refusal, wrote := h.send(ctx, c)
 	name, on := c.Row()
 	shown, after := before.Command(name, on), m.Status().Command(name, on)
-	staysImpossible := !shown.Possible && shown.Lasts == commands.Journaled
-	switch staysPossible := shown.Possible && after.Possible; {
+	current := !h.changedBefore(c, before.Seq)
+	staysImpossible := current && !shown.Possible && shown.Lasts == commands.Journaled
+	switch staysPossible := current && shown.Possible && after.Possible; {
 	case refusal == nil && wrote && staysImpossible:
 		h.c.Violate(simcluster.RuleCommands, "%s %s was accepted, although the status said: %s", name, on, shown.WhyNot)
 	case refusal == nil && wrote:
@@ -47,6 +48,17 @@ func (h *hosts) sendAudited(ctx context.Context, c orchestrate.Command) error {
 		h.c.Violate(simcluster.RuleCommands, "%s %s is published as possible, but was rejected: %s", name, on, refusal.Message)
 	}
 	return h.answer
+}
+
+// changedBefore reports that the journal has gained another entry between a status and its answer to a command.
+func (h *hosts) changedBefore(c orchestrate.Command, shown uint64) bool {
+	entries, _ := h.store.Read()
+	next := slices.IndexFunc(entries, func(e journal.Entry) bool { return e.Seq > shown })
+	if next < 0 {
+		return false
+	}
+	earlierApproval := record.Kind(entries[next].Kind) == record.KindScheduled && c.Verb != orchestrate.Advance
+	return earlierApproval || entries[next].Actor != c.Actor
 }
 
 // send reports whether the journal has gained an entry of the command's actor.

@@ -15,7 +15,11 @@ func TestSearch_WithTheRealObserver(t *testing.T) {
 	skipLong(t)
 	y, rate := newTally(t), max(sampleRate(t)/6, 1)
 	for _, s := range allScenarios {
-		if !s.selected() || s.themed || s.options.From != "" {
+		needsRecords := s.options.AcksOne != "" // the fake brokers have none, so every producer seems idempotent
+		if !s.selected() || s.themed || needsRecords {
+			continue
+		}
+		if s.options.From != "" {
 			continue
 		}
 		t.Run(s.name, func(t *testing.T) {
