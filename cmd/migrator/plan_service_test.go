@@ -33,7 +33,8 @@ func TestPlan_PrefersThePlanThatTheServiceOffers(t *testing.T) {
 			cmd := newPlanCommand()
 			cmd.SetErr(&stderr)
 			cmd.SetContext(t.Context())
-			if got := preferOffered(cmd, serviceOf(cmd, "payments", "id"), built); got.Digest != tt.digest || !strings.Contains(stderr.String(), tt.note) {
+			service := serviceOf(cmd, "payments", "id")
+			if got := preferOffered(cmd, service, built); got.Digest != tt.digest || !strings.Contains(stderr.String(), tt.note) {
 				t.Errorf("digest %s, stderr %q", got.Digest, &stderr)
 			}
 		})

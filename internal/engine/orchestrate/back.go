@@ -80,8 +80,8 @@ func (e *evaluator) buildRevert(to cluster.Phase) (planner.Built, revert.Choice,
 		}
 		return e.deps.Blobs.Get(sha)
 	}
-	built, choice, err := revert.Build(revert.Inputs{State: s, Content: content, Inputs: planner.Inputs{Migration: e.rec.live, Snapshot: e.Snapshot,
-		ClusterID: s.ClusterID, Plan: row, Nodes: s.Nodes, Located: e.Located.Phase, Hooked: s.HookedNodes(),
+	built, choice, err := revert.Build(revert.Inputs{State: s, Content: content, Inputs: planner.Inputs{Migration: e.rec.live,
+		Snapshot: e.Snapshot, ClusterID: s.ClusterID, Plan: row, Nodes: s.Nodes, Located: e.Located.Phase, Hooked: s.HookedNodes(),
 		Took: s.TookSeconds(), Memo: &e.memo}})
 	built.Plan = built.Plan.After(s.Reverts)
 	return built, choice, err

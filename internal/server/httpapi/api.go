@@ -202,7 +202,8 @@ func (s *Server) Serve(ctx context.Context) error {
 	if s.socket == nil {
 		return errors.New("serve: no listener is open")
 	}
-	server := &http.Server{Handler: s.echo, ConnContext: withPeer, ReadHeaderTimeout: headerLimit, ErrorLog: slog.NewLogLogger(s.opts.Log.Handler(), slog.LevelDebug)}
+	server := &http.Server{Handler: s.echo, ConnContext: withPeer, ReadHeaderTimeout: headerLimit,
+		ErrorLog: slog.NewLogLogger(s.opts.Log.Handler(), slog.LevelDebug)}
 	server.RegisterOnShutdown(func() { close(s.stop) })
 	ended := make(chan error, 1)
 	go func() { ended <- server.Serve(s.socket) }()
