@@ -15,7 +15,7 @@ func TestSearch_WithTheRealObserver(t *testing.T) {
 	skipLong(t)
 	y, rate := newTally(t), max(sampleRate(t)/6, 1)
 	for _, s := range allScenarios {
-		needsRecords := s.options.AcksOne != "" // the fake brokers have none, so every producer seems idempotent
+		needsRecords := s.options.AcksOne != "" || s.options.Tiered // the fake brokers have none
 		if !s.selected() || s.themed || needsRecords {
 			continue
 		}
