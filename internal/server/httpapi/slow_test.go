@@ -33,7 +33,7 @@ func (p pipeListener) Addr() net.Addr { return &net.TCPAddr{} }
 func TestEvents_StalledClientIsDroppedWithoutBlocking(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := waiting()
-		s := newServer(t, m, nil)
+		s := newServer(t, m, withToken) // a pipe has no owner
 		p := pipeListener{make(chan net.Conn), make(chan struct{})}
 		s.socket = p
 		ctx, cancel := context.WithCancel(t.Context())
@@ -41,7 +41,7 @@ func TestEvents_StalledClientIsDroppedWithoutBlocking(t *testing.T) {
 		go func() { ended <- s.Serve(ctx) }()
 		browser, server := net.Pipe()
 		p.next <- server
-		if _, err := fmt.Fprint(browser, "GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\n\r\n"); err != nil {
+		if _, err := fmt.Fprint(browser, "GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer s3cret\r\n\r\n"); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
