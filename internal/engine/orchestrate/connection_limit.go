@@ -29,7 +29,7 @@ func (x *runner) removeLimits(ctx context.Context, brokers []int32) {
 		if x.busy[a.ID] != nil {
 			continue
 		}
-		limit, checkLock := x.rec.state.Nodes[id].Limit, x.lockCheck(true)
+		limit, checkLock := x.rec.state.Nodes[id].Limit, x.askingLockCheck() // the limit may be a successor's
 		// A controller that has refused the limit also refuses its removal. No permit outlasts this time.
 		log, settled := x.eval.Snapshot.Log.Fresh(limit.Changed.Add(2 * x.cfg.Gates.MaxFactAge)).Get()
 		absent := settled && !slices.Contains(log.Limited(), id)

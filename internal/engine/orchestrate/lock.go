@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"migrator/internal/engine/execute"
+	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 )
 
@@ -17,7 +18,18 @@ const confirmTimeout = 5 * time.Second
 // snapshot behind the decision can be old, for example after the host was suspended.
 // If optional is set, the check passes while ZooKeeper is unreachable.
 func (x *runner) lockCheck(optional bool) func(context.Context) error {
+	return x.lockCheckAt(x.eval.lock, optional)
+}
+
+// askingLockCheck is an optional check that asks ZooKeeper even if the last poll has not reached it.
+// That poll may have failed only because this host was suspended, while another service took over.
+func (x *runner) askingLockCheck() func(context.Context) error {
 	lock := x.eval.lock
+	lock.Current = true
+	return x.lockCheckAt(lock, true)
+}
+
+func (x *runner) lockCheckAt(lock phases.Lock, optional bool) func(context.Context) error {
 	return func(ctx context.Context) error {
 		if lock.Denied() {
 			return errors.New(lock.Why())
