@@ -20,6 +20,8 @@ func TestSearch_CasesThatOnceFailed(t *testing.T) {
 		"freeze between a limit and its stop":            "protected-stop/2/reload",
 		"login lost between a limit and its stop":        "protected-stop/2/scram-deleted",
 		"revert requested during a shutdown":             "broker-roll/2/sigterm,revert-requested",
+		"replaced service removes its successor's limit": "protected-stop/2/takeover,takeover",
+		"quorum is lost before a limit is removed":       "protected-stop/3/states-lost,controller-fails",
 		"limit on a broker that is down":                 "protected-stop/11/broker-fails,reload",
 		"lost stop repeated":                             "broker-roll/4/stop-lost,broker-fails",
 		"replaced service rewrites a reverted file":      "restore-revert/3/takeover,revert",

@@ -210,7 +210,8 @@ func (c *Cluster) Obligations() Obligations {
 		// A controller whose file has lost the flag is safer down, and so is a broker without its data.
 		n := c.nodes[id]
 		saferDown := !n.flagRemoved.IsZero() || c.env.unmounted.id == id || n.absence != absence{}
-		if n.starts == c.audit.stopped[id] && !saferDown {
+		limitStays := c.quorum.leader == 0 && c.limitedIn(cluster.KRaft, id) // only an active controller can remove it
+		if n.starts == c.audit.stopped[id] && !saferDown && !limitStays {
 			o.Stopped = append(o.Stopped, id)
 		}
 	}
