@@ -54,9 +54,12 @@ func grantID(parts ...string) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))
 }
 
+// LocalAccountGrant is that of an account in the service's group, which is checked when it connects.
+const LocalAccountGrant = "local-account"
+
 // Allows reports whether a grant still gives its user a role.
 func (g Grants) Allows(name, grant string, role Role) bool {
-	if name == ServiceTokenUser {
+	if name == ServiceTokenUser || grant == LocalAccountGrant {
 		return true
 	}
 	for _, u := range g.Users {

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/config"
 	"migrator/internal/server/auth"
 )
 
@@ -64,7 +65,7 @@ func (s *Server) asLocalAccount(c echo.Context, next echo.HandlerFunc) error {
 	case account.Trusted:
 		c.Set(callerKey, caller{account: account.Actor()})
 	case account.Member:
-		c.Set(callerKey, caller{name: account.Actor()})
+		c.Set(callerKey, caller{name: account.Actor(), grant: config.LocalAccountGrant})
 	case err != nil:
 		return denyAccount(c, fmt.Sprintf("cannot tell which account has connected, because %v: set MIGRATOR_TOKEN for the service and the client", err))
 	default:

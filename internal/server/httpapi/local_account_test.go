@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"migrator/internal/config"
 	"migrator/internal/server/auth"
 )
 
@@ -40,7 +41,9 @@ func TestLocalAccount_DecidesWhoMayUseAServiceWithoutTokens(t *testing.T) {
 			paused, read := send(http.MethodPost, "/api/v1/migrations/payments/pause"), send(http.MethodGet, "/api/v1/migrations/payments")
 			actor := ""
 			for _, c := range m.commands() {
-				actor = c.Actor
+				if actor = c.Actor; c.From != "" && !(config.Grants{}).Allows(c.Actor, c.Grant, config.Approver) {
+					t.Errorf("the engine would take the access of %s for revoked", actor)
+				}
 			}
 			if denied := tt.actor == ""; actor != tt.actor || denied != (paused == http.StatusForbidden) || paused != read {
 				t.Errorf("pause %d by %q, status %d", paused, actor, read)
