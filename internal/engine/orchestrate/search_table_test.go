@@ -31,10 +31,11 @@ func (h *hosts) sendAudited(ctx context.Context, c orchestrate.Command) error {
 			h.c.Violate(simcluster.RuleCommands, "%s from an old page: rejected with %+v, wrote %t", c.Verb, refusal, wrote)
 		}
 	}
+	written := h.store.Len()
 	refusal, wrote := h.send(ctx, c)
 	name, on := c.Row()
 	shown, after := before.Command(name, on), m.Status().Command(name, on)
-	current := !h.changedBefore(c, before.Seq)
+	current := !h.changedBefore(c, before.Seq, written)
 	staysImpossible := current && !shown.Possible && shown.Lasts == commands.Journaled
 	switch staysPossible := current && shown.Possible && after.Possible; {
 	case refusal == nil && wrote && staysImpossible:
@@ -51,14 +52,15 @@ func (h *hosts) sendAudited(ctx context.Context, c orchestrate.Command) error {
 }
 
 // changedBefore reports that the journal has gained another entry between a status and its answer to a command.
-func (h *hosts) changedBefore(c orchestrate.Command, shown uint64) bool {
+// written is the journal's length when the command was sent, which can be before the status of its last entry is published.
+func (h *hosts) changedBefore(c orchestrate.Command, shown uint64, written int) bool {
 	entries, _ := h.store.Read()
 	next := slices.IndexFunc(entries, func(e journal.Entry) bool { return e.Seq > shown })
 	if next < 0 {
 		return false
 	}
 	earlierApproval := record.Kind(entries[next].Kind) == record.KindScheduled && c.Verb != orchestrate.Advance
-	return earlierApproval || entries[next].Actor != c.Actor
+	return next < written || earlierApproval || entries[next].Actor != c.Actor
 }
 
 // send reports whether the journal has gained an entry of the command's actor.
