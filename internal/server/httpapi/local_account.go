@@ -39,6 +39,7 @@ func socketOwner(client, server *net.TCPAddr) (uid int, err error) {
 		return 0, err
 	}
 	// A table is read in pages, and can skip a socket while others close. Java connects to IPv4 with an IPv6 socket.
+	//lint:ignore SA1019 Its replacement is a netlink client, which is too much for one lookup per connection.
 	for _, read := range []func() (procfs.NetTCP, error){proc.NetTCP, proc.NetTCP6, proc.NetTCP, proc.NetTCP6} {
 		sockets, _ := read() // a host may lack IPv6
 		for _, s := range sockets {
