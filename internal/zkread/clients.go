@@ -34,7 +34,7 @@ func Clients(ctx context.Context, connect string, login Login) ([]Client, error)
 		return nil, err
 	}
 	var out []Client
-	for _, member := range addr.Servers {
+	for _, member := range addr.Members(ctx) {
 		list, err := clientsAt(ctx, login, member)
 		if err != nil {
 			return nil, fmt.Errorf("send cons to ZooKeeper server %s: %w", member, err)
@@ -50,7 +50,7 @@ func (r *Reader) Others(ctx context.Context) ([]string, error) {
 	var out []string
 	var refused error
 	serving := false
-	for _, member := range r.addr.Servers {
+	for _, member := range r.addr.Members(ctx) {
 		list, err := clientsAt(ctx, r.login, member)
 		serving = serving || len(list) > 0
 		if err != nil {
@@ -83,8 +83,8 @@ func (r *Reader) RequireAllServers(ctx context.Context) error {
 		data, _, err := r.conn.Get(config)
 		return node{data: data}, err
 	})
-	if servers := strings.Count("\n"+string(n.data), "\nserver."); servers > len(r.addr.Servers) {
-		return fmt.Errorf("the ensemble has %d servers, but zookeeper.connect lists %d, so the clients of the others are unknown", servers, len(r.addr.Servers))
+	if servers, listed := strings.Count("\n"+string(n.data), "\nserver."), len(r.addr.Members(ctx)); servers > listed {
+		return fmt.Errorf("the ensemble has %d servers, but zookeeper.connect lists %d, so the clients of the others are unknown", servers, listed)
 	}
 	return err
 }
@@ -132,22 +132,18 @@ func connectionsAt(ctx context.Context, login Login, addr string) (string, error
 	return text, nil
 }
 
+// sessionLine captures the address and the session. Since Java 14, an IPv6 address is in brackets.
+var sessionLine = regexp.MustCompile(`^\s*/(.*?)\[\d+\]\(.*?sid=0x([[:xdigit:]]{1,16})\b`)
+
 // parseCons reads lines such as " /10.0.0.1:43312[1](queued=0,...,sid=0x100a,...)".
 // A connection without a session is a four-letter word's, ours among them.
 func parseCons(member, text string) []Client {
 	var out []Client
 	for line := range strings.Lines(text) {
-		address, rest, ok := strings.Cut(strings.TrimSpace(line), "[")
-		_, sid, hasSession := strings.Cut(rest, "sid=0x")
-		if !ok || !hasSession || !strings.HasPrefix(address, "/") {
-			continue
+		if m := sessionLine.FindStringSubmatch(line); m != nil {
+			id, _ := strconv.ParseUint(m[2], 16, 64) // the pattern has at most 16 digits
+			out = append(out, Client{Member: member, Address: sanitize.Line(m[1]), Session: int64(id)})
 		}
-		sid = sid[:len(sid)-len(strings.TrimLeft(sid, "0123456789abcdefABCDEF"))]
-		id, err := strconv.ParseUint(sid, 16, 64)
-		if err != nil {
-			continue
-		}
-		out = append(out, Client{Member: member, Address: sanitize.Line(address[1:]), Session: int64(id)})
 	}
 	return out
 }

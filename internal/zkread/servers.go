@@ -56,9 +56,10 @@ func (s Server) OK() bool { return s.State == Serving }
 // most five seconds. The error is that of the context only; a member's own
 // fault is in its Server.
 func (r *Reader) Servers(ctx context.Context) ([]Server, error) {
-	out, seen := make([]Server, len(r.addr.Servers)), r.newestZxid.Load()
+	members := r.addr.Members(ctx)
+	out, seen := make([]Server, len(members)), r.newestZxid.Load()
 	var wait sync.WaitGroup
-	for i, addr := range r.addr.Servers {
+	for i, addr := range members {
 		wait.Go(func() {
 			defer panics.Contain(ctx)
 			ctx, cancel := context.WithTimeout(ctx, 5*time.Second)

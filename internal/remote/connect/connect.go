@@ -19,6 +19,7 @@ import (
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/zkread"
+	"migrator/internal/zkread/zkconnect"
 	"migrator/internal/zkread/zkwire"
 )
 
@@ -55,7 +56,10 @@ func Canary(k config.Kafka) canary.Cluster {
 func ZooKeeper(z config.ZooKeeper) zkread.Login {
 	var out zkread.Login
 	if z.TLS != nil {
-		d := &dialer{t: z.TLS}
+		d := &dialer{t: new(*z.TLS)}
+		if address, _ := zkconnect.Parse(z.Connect); len(address.Servers) == 1 && z.TLS.ServerName == "" {
+			d.t.ServerName, _, _ = net.SplitHostPort(address.Servers[0]) // also for each address of that name
+		}
 		out.Dial = func(ctx context.Context, server string) (net.Conn, error) { return d.Dial(ctx, "tcp", server) }
 	}
 	if z.Digest != nil {
