@@ -36,7 +36,7 @@ journal as serve. Every plan is approved automatically, including finalize, so t
 cluster's entry must set rehearsal: true. The journal records "rehearsal" as the approver.
 The report, the JUnit file and the evidence are written to --out. Ctrl-C first brings the
 nodes of the current batch back. The same command resumes, also after a gate has blocked.
-The data directory can contain secrets: do not publish it.
+The --out directory is safe to publish. The data directory can contain secrets.
 
 Exit codes: 0 all checks passed; 1 a check failed, or the rehearsal was interrupted;
 2 invalid option or configuration; 3 blocked by a gate or a failed step.`,
@@ -99,7 +99,7 @@ func (e *existing) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	pathVar(f, &e.config, "config", "", "migrations.yaml of an existing cluster, such as staging")
 	f.StringVar(&e.name, "name", "", "name of the migration, if the file has several")
-	pathVar(f, &e.data, "data", "", "data directory for the journal and properties files (default <out>/data)")
+	pathVar(f, &e.data, "data", "", "data directory for the journal and properties files (default: below ~/.local/state/migrator-rehearsal)")
 	pathVar(f, &e.junit, "junit", "", "JUnit XML with a case for each gate and step (default <out>/junit.xml)")
 	f.StringVar(&e.to, "to", "", "target Kafka version of an upgrade (default 4.1); with --config: the last phase to complete, initial, load or dual-write (default finalize)")
 	f.BoolVar(&e.revert, "then-revert", false, "after the dual-write soak and drills, revert to ZooKeeper instead of finalizing")

@@ -2,6 +2,7 @@ package rehearse
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/atomicfile"
+	"migrator/internal/base/homedir"
 	"migrator/internal/base/limit"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
@@ -68,7 +70,9 @@ func (o *Existing) folders() error {
 	}
 	o.Out = out
 	if o.Data == "" {
-		o.Data = filepath.Join(out, dataFolder)
+		if o.Data, err = defaultDataDir(o.Name, out); err != nil {
+			return usage("specify --data, because %v", err)
+		}
 	}
 	if o.JUnit == "" {
 		o.JUnit = filepath.Join(out, "junit.xml")
@@ -120,4 +124,13 @@ func readReport(path string) (Report, error) {
 		return r, fmt.Errorf("%s: %w", path, err)
 	}
 	return r, nil
+}
+
+// defaultDataDir is outside --out, which CI publishes. A rehearsal that has begun with its data there keeps it.
+func defaultDataDir(name, out string) (string, error) {
+	if _, err := os.Stat(filepath.Join(out, dataFolder)); err == nil {
+		return filepath.Join(out, dataFolder), nil
+	}
+	state, err := homedir.Path(cmp.Or(os.Getenv("XDG_STATE_HOME"), "~/.local/state"))
+	return filepath.Join(state, "migrator-rehearsal", fmt.Sprintf("%s-%.4x", name, sha256.Sum256([]byte(out)))), err
 }

@@ -26,7 +26,7 @@ import (
 type Existing struct {
 	File config.File
 	Name string // of the migration
-	// Out gets report, evidence and, unless Data says otherwise, the data folder.
+	// Out gets the report and the evidence.
 	// With the same one an interrupted or held rehearsal goes on.
 	Out      string
 	Data     string
