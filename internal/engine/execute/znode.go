@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-zookeeper/zk"
@@ -60,7 +61,7 @@ type ZNodes struct {
 	instance string
 	timeout  time.Duration
 	words    *zkconnect.LastWords
-	keeps    bool // we log in, so what we create can be ours alone
+	keeps    atomic.Bool // ZooKeeper may know who we are, so what we create can be ours alone
 
 	changed chan struct{} // the session's state changed; holds one
 	stop    context.CancelFunc
@@ -94,7 +95,8 @@ func OpenZNodes(connect string, sessionTimeout time.Duration, login zkread.Login
 		return nil, fmt.Errorf("connect to ZooKeeper: %w", err)
 	}
 	z := ZNodesOver(nil, sessionTimeout, instance)
-	z.chroot, z.keeps = addr.Chroot, login.Digest != nil || login.SASL != nil
+	z.chroot = addr.Chroot
+	z.keeps.Store(login.Digest != nil || login.SASL != nil || login.Dial != nil)
 	z.conn, _, err = zk.Connect(addr.Servers, sessionTimeout, zk.WithHostProvider(&zkconnect.Hosts{}),
 		zk.WithLogger(z.words), zk.WithLogInfo(false), zk.WithEventCallback(z.event),
 		zk.WithDialer(login.Dialer(z.words.Heard)))
@@ -193,7 +195,7 @@ func (z *ZNodes) acquire(ctx context.Context, owner string) error {
 	}
 	for range 10 {
 		_, err := call(ctx, func() (string, error) {
-			return z.conn.Create(z.full(lockPath), z.content(owner), zk.FlagEphemeral, z.ours(zk.PermRead))
+			return z.createOurs(lockPath, z.content(owner), zk.FlagEphemeral, zk.PermRead)
 		})
 		if err != nil && !errors.Is(err, zk.ErrNodeExists) && !again(err) {
 			return z.failed("create "+lockPath, err)
@@ -248,16 +250,25 @@ func (z *ZNodes) takeOver(ctx context.Context, owner string, version int32) erro
 // take a lock that is free, also for this service under another login. Deleting
 // the lock needs a right on its parent. Without a login nothing can be kept.
 func (z *ZNodes) ours(others int32) []zk.ACL {
-	if !z.keeps {
+	if !z.keeps.Load() {
 		return zk.WorldACL(zk.PermAll)
 	}
 	return append(zk.AuthACL(zk.PermAll), zk.WorldACL(others)...)
 }
 
+// createOurs learns from its first try whether a TLS server has asked for our certificate.
+func (z *ZNodes) createOurs(path string, data []byte, flags, others int32) (string, error) {
+	created, err := z.conn.Create(z.full(path), data, flags, z.ours(others))
+	if errors.Is(err, zk.ErrInvalidACL) && z.keeps.Swap(false) {
+		return z.createOurs(path, data, flags, others)
+	}
+	return created, err
+}
+
 func (z *ZNodes) makeParent(ctx context.Context) error {
 	for range 3 {
 		_, err := call(ctx, func() (string, error) {
-			return z.conn.Create(z.full(lockParent), []byte{}, 0, z.ours(zk.PermRead|zk.PermCreate))
+			return z.createOurs(lockParent, []byte{}, 0, zk.PermRead|zk.PermCreate)
 		})
 		switch {
 		case err == nil || errors.Is(err, zk.ErrNodeExists):

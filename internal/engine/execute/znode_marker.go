@@ -46,7 +46,7 @@ func (z *ZNodes) Mark(ctx context.Context, marker []byte) error {
 			// Writable under any login, because a service may change its credentials during
 			// a migration. The marker guards against mistakes; the lock controls access.
 			_, err = call(ctx, func() (string, error) {
-				return z.conn.Create(z.full(MarkerPath), marker, 0, z.ours(zk.PermRead|zk.PermWrite))
+				return z.createOurs(MarkerPath, marker, 0, zk.PermRead|zk.PermWrite)
 			})
 		} else {
 			_, err = call(ctx, func() (*zk.Stat, error) { return z.conn.Set(z.full(MarkerPath), marker, stat.Version) })
