@@ -117,6 +117,8 @@ type Expect struct {
 type WriteOptions struct {
 	Expect Expect
 	Mode   fs.FileMode // of a new file; 0 means 0640
+	// Like is another file whose owner, mode and ACL the written file gets. By default, it keeps its own.
+	Like string
 	// Trial only reports whether a write would fail. It ignores the data and Expect, and leaves nothing behind.
 	Trial bool
 	// Confirm runs immediately before the file is replaced, and its error cancels the write. It may be nil.

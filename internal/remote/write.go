@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"strings"
 	"time"
@@ -104,6 +105,13 @@ func (w *writing) like(e entry) model {
 
 // model is how the written file shall look: like the original, or new.
 func (w *writing) model(ctx context.Context, found entry) (model, error) {
+	if other := w.options.Like; other != "" {
+		e, err := lookAt(ctx, w.on, other)
+		if err == nil && !e.exists {
+			err = fs.ErrNotExist
+		}
+		return model{mode: e.mode, uid: e.uid, gid: e.gid, keep: true, original: other}, err
+	}
 	if found.exists {
 		return w.like(found), nil
 	}

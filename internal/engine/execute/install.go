@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"path"
 	"slices"
-	"strconv"
+	"strings"
 
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
+	"migrator/internal/configgen"
 	"migrator/internal/engine/nodectl"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
@@ -26,7 +28,7 @@ func (e *Executor) install(ctx context.Context, t Task, n config.Node, node remo
 	if err := requireStopped(limited, t, n, node); err != nil {
 		return Result{}, err
 	}
-	oldPerms, err := nodectl.StatOwners(limited, n, node, t.Action.Path)
+	permissions, err := e.savePermissions(limited, n, node, t.Action)
 	if err != nil {
 		return Result{}, err
 	}
@@ -37,7 +39,10 @@ func (e *Executor) install(ctx context.Context, t Task, n config.Node, node remo
 	}
 	restoreCtx, cancelRestore := context.WithTimeout(ctx, nodectl.UnseenLimit)
 	defer cancelRestore()
-	replaced, err := e.preserveProperties(restoreCtx, n, node, t.Action, oldPerms)
+	replaced, err := e.preserveProperties(restoreCtx, n, node, t.Action, permissions)
+	if err == nil && permissions != "" {
+		err = removePermissions(restoreCtx, n, node, permissions)
+	}
 	if replaced || t.Try > 1 { // this try or an earlier one may have left the package's owner
 		err = cmp.Or(err, makeReadable(restoreCtx, n, node))
 	}
@@ -62,11 +67,45 @@ func runToCompletion(ctx context.Context, node remote.Node, n config.Node, a pla
 	return fmt.Errorf("%s %s: %w", a.Kind, nodectl.Label(n), remote.ErrLost)
 }
 
-// preserveProperties restores the planned properties file with its previous owner and mode. A new
+// permissionsFile is empty, and has the owner, mode and ACL of a properties file during an installation.
+const permissionsFile = ".migrator-permissions"
+
+// savePermissions prefers a log directory, where no installation touches the file and a later try finds it.
+// It keeps the file of an earlier try, which may have left the package's properties file.
+func (e *Executor) savePermissions(ctx context.Context, n config.Node, node remote.Node, a plan.Action) (saved string, err error) {
+	if a.After == "" {
+		return "", nil
+	}
+	planned, _ := e.blobs.Get(a.After) // preserveProperties reports it if it is needed
+	dirs, _ := configgen.LogDirs(planned)
+	original, _, _ := nodectl.Query(ctx, n, node, []string{"readlink", "-f", "--", a.Path})
+	original = cmp.Or(strings.TrimSpace(original), a.Path)
+	dirs = slices.DeleteFunc(dirs, func(dir string) bool { return !path.IsAbs(dir) })
+	for _, dir := range slices.Concat(n.LogDirs, dirs, []string{path.Dir(original)}) {
+		saved = path.Join(dir, permissionsFile)
+		_, err = replaceFile(ctx, node, saved, nil, remote.WriteOptions{Expect: remote.Expect{Absent: true}, Like: original})
+		if err == nil {
+			return saved, nil
+		}
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	return "", fmt.Errorf("save the permissions of %s on %s: %w", a.Path, nodectl.Label(n), err)
+}
+
+// removePermissions keeps a later installation from restoring permissions that an operator has changed since.
+func removePermissions(ctx context.Context, n config.Node, node remote.Node, saved string) error {
+	return nodectl.Persist(ctx, func() error {
+		return nodectl.Run(ctx, node, n, "remove a temporary file on", []string{"rm", "-f", "--", saved})
+	})
+}
+
+// preserveProperties restores the planned properties file with the saved permissions. A new
 // controller may have no file yet; in that case, a file created by the installation is moved to a
 // backup path.
 func (e *Executor) preserveProperties(ctx context.Context, n config.Node, node remote.Node, a plan.Action,
-	oldPerms []nodectl.FilePerm) (replaced bool, err error) {
+	permissions string) (replaced bool, err error) {
 	var current []byte
 	err = nodectl.Persist(ctx, func() (err error) { current, err = node.ReadFile(ctx, a.Path); return err })
 	expect := remote.Expect{SHA256: remote.Sum(current)}
@@ -80,18 +119,8 @@ func (e *Executor) preserveProperties(ctx context.Context, n config.Node, node r
 		return false, nodectl.Run(ctx, node, n, "move aside the properties file that the installation created on", []string{"mv", "--", a.Path, remote.BackupPath(a.Path, expect.SHA256)})
 	}
 	data, err := e.blobs.Get(a.After)
-	if err == nil && len(oldPerms) > 0 && !expect.Absent { // chmod before writing, because the packaged file is world-readable
-		err = nodectl.Chown(ctx, n, node, "chmod", strconv.FormatUint(oldPerms[0].Mode, 8), a.Path)
-	}
 	if err == nil {
-		options := remote.WriteOptions{Expect: expect}
-		if len(oldPerms) > 0 {
-			options.Mode = fs.FileMode(oldPerms[0].Mode)
-		}
-		_, err = replaceFile(ctx, node, a.Path, data, options)
-	}
-	if err == nil && len(oldPerms) > 0 {
-		err = nodectl.Chown(ctx, n, node, "chown", oldPerms[0].UID+":"+oldPerms[0].GID, a.Path)
+		_, err = replaceFile(ctx, node, a.Path, data, remote.WriteOptions{Expect: expect, Like: permissions})
 	}
 	if err != nil {
 		return true, fmt.Errorf("the installation replaced %s on %s, and it cannot be restored: %w", a.Path, nodectl.Label(n), err)

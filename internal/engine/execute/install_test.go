@@ -1,12 +1,17 @@
 package execute
 
 import (
+	"bytes"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
@@ -25,7 +30,8 @@ func (f singleBlob) Get(string) ([]byte, error) { return f, nil }
 // second version. script is the install command and runs in their parent directory.
 func newInstallFixture(t *testing.T, script string) (e *Executor, install Task, dir string) {
 	t.Helper()
-	dir, original := t.TempDir(), singleBlob("broker.id=1\nssl.key.password=hunter2\n")
+	dir = t.TempDir()
+	original := singleBlob("broker.id=1\nssl.key.password=hunter2\nlog.dirs=" + t.TempDir() + "\n")
 	if err := errors.Join(os.Mkdir(dir+"/old", 0o755), os.Mkdir(dir+"/new", 0o755), os.Symlink("old", dir+"/kafka"),
 		os.WriteFile(dir+"/old/server.properties", original, 0o600), os.WriteFile(dir+"/new/server.properties", []byte("broker.id=0\n"), 0o644)); err != nil {
 		t.Fatal(err)
@@ -49,6 +55,35 @@ func TestInstall_PreservesPropertiesFile(t *testing.T) {
 				t.Errorf("the file is %q: %v, %v", current, info, err)
 			}
 		})
+	}
+}
+
+// The first try ends like a crashed service: the package's file is in place, and cannot be restored.
+func TestInstall_KeepsThePermissionsThroughAnInterruption(t *testing.T) {
+	e, install, dir := newInstallFixture(t, "ln -sfn new kafka")
+	// This is `setfacl -m u:4242:r` on a file with the mode 600, in the kernel's format.
+	acl, _ := hex.DecodeString("0200000001000600ffffffff020004009210000004000000ffffffff10000400ffffffff20000000ffffffff")
+	if err := unix.Setxattr(install.Action.Path, "system.posix_acl_access", acl, 0); err != nil {
+		t.Fatal(err)
+	}
+	obstacle := remote.BackupPath(dir+"/new/server.properties", remote.Sum([]byte("broker.id=0\n")))
+	if err := os.Mkdir(obstacle, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := e.Do(t.Context(), install); !strings.Contains(fmt.Sprint(err), "cannot be restored") {
+		t.Fatalf("the first try: %v", err)
+	}
+	removed := os.Remove(obstacle)
+	if _, err := e.Do(t.Context(), install); errors.Join(removed, err) != nil {
+		t.Fatal(removed, err)
+	}
+	kept := make([]byte, len(acl))
+	_, aclErr := unix.Getxattr(install.Action.Path, "system.posix_acl_access", kept)
+	if info, err := os.Stat(install.Action.Path); err != nil || info.Mode() != 0o640 || !bytes.Equal(kept, acl) {
+		t.Errorf("the file is %v with the ACL %x: %v, %v", info.Mode(), kept, err, aclErr)
+	}
+	if left, _ := filepath.Glob(dir + "/../*/" + permissionsFile); len(left) > 0 {
+		t.Errorf("%v remains", left)
 	}
 }
 

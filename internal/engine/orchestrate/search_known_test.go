@@ -65,7 +65,7 @@ func TestSearch_CasesThatOnceFailed(t *testing.T) {
 		"frozen service fails a finished stop":           "broker-roll/4/retry,400ms,window-end",
 		"frozen service fails a finished systemctl stop": "systemd-roll/2/retry,400ms,window-end",
 		"frozen drill leaves its controller down":        "drill/6/flag-removed,window-end",
-		"retry rejects the package's file":               "install-roll/1/denied@install-1:chmod#1",
+		"retry rejects the package's file":               "install-roll/1/denied@install-1:write-broker-1.properties#1",
 		"half a batch holds a failover":                  "adaptive-batch/7/file-edited,updates-dropped",
 		"restored file keeps the package's owner":        "install-roll/1/unconfirmed@install-1:write-broker-1.properties#1",
 		"late stop hits a restored broker":               "restore-load/1/late@stop-1:stop#1",

@@ -165,8 +165,12 @@ func (h host) WriteFile(ctx context.Context, name string, data []byte, o remote.
 				c.rules.disaster(t.Action.ID + " overwrites an edit that its plan does not include")
 			}
 			n.keepCopy()
-			n.rootOwnsFile = n.rootOwnsFile || n.file == nil
+			if n.rootOwnsFile = n.rootOwnsFile || n.file == nil; o.Like != "" {
+				n.rootOwnsFile = false
+			}
 			n.file = newContent(data, n.Role)
+			return nil
+		case o.Like == n.Properties: // the saved permissions
 			return nil
 		case path.Base(name) == "meta.properties":
 			return c.writeMeta(n, data)

@@ -76,6 +76,7 @@ var programs = map[string]program{
 	"chown":      {true, invocation.chown},
 	"chmod":      {true, succeeds},
 	"mkdir":      {false, succeeds}, // the hosts keep no empty directories
+	"rm":         {false, succeeds},
 	"rmdir":      {false, succeeds},
 	"running":    {false, invocation.isActive},
 	"is-active":  {false, invocation.isActive},
