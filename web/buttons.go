@@ -21,7 +21,7 @@ type Button struct {
 
 // bannerOrder lists the commands that the banner can show.
 var bannerOrder = []commands.Name{commands.Revert, commands.NodeRestore, commands.Override, commands.Withdraw, commands.Skip,
-	commands.Approve, commands.Resume, commands.Retry, commands.Abandon, commands.Pause}
+	commands.Approve, commands.Resume, commands.Retry, commands.Abandon, commands.Retire, commands.Pause}
 
 // bannerButtons shows the suggested commands. remedies are the links that the banner already has.
 func bannerButtons(s status.Status, remedies []NodeLink, linksNodes bool) (out []Button) {
@@ -73,6 +73,8 @@ func button(s status.Status, c commands.Command) Button {
 	case commands.Skip:
 		post(commands.Approve)
 		b.ID, b.Fields["skip"], b.line = "skip-"+c.On, c.On, cmdline.For(s.Name, "migrator migration skip --plan %v", c.On).String()
+	case commands.Retire:
+		b.line = cmdline.For(s.Name, "migrator migration retire").String()
 	case commands.Withdraw:
 		b.line = cmdline.For(s.Name, "migrator migration withdraw").String()
 	case commands.Resume:

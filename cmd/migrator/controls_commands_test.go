@@ -151,7 +151,7 @@ func (w *workplace) expectSameReview(address, line string) {
 // commandEffects are the keys in effects of the commands that change something.
 var commandEffects = map[string]string{
 	"advance": "advance", "pause": "pause", "resume": "resume", "retry": "retry", "revert --to": "revert",
-	"migration abandon": "abandon", "migration withdraw": "withdraw", "migration skip --plan": "skip",
+	"migration abandon": "abandon", "migration withdraw": "withdraw", "migration skip --plan": "skip", "migration retire": "retire",
 	"gate override --gate --reason": "accept", "node declare-lost --reason": "accept",
 	"migration repair": "repair", "node restore": "node", "node accept": "node", "node restart": "node", "node add": "node", "node replace": "node",
 }
@@ -160,7 +160,6 @@ var commandEffects = map[string]string{
 var commandOutputs = map[string]string{
 	"status --all":       "broker1",
 	"preflight":          "MIG202",
-	"plan --journey":     "3.9.2",
 	"quorum status":      "3001",
 	"node logs":          "kafka.server",
 	"node file":          "broker.id=2",

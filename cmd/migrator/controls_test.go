@@ -95,6 +95,7 @@ var effects = map[string][]record.Kind{
 	"at":       {record.KindScheduled},
 	"accept":   {record.KindAccepted},
 	"skip":     {record.KindSkipped},
+	"retire":   {record.KindOnward},
 	"revert":   {record.KindApproved, record.KindAgreed},
 	"drill":    {record.KindApproved},
 	"node":     {record.KindApproved, record.KindEdited},
@@ -157,8 +158,11 @@ func situations() map[string]situation {
 	return map[string]situation{
 		"plan offered":     before("initial", plain, nothing),
 		"finalize offered": before("finalize", plain, nothing),
-		"first of two":     before("finalize", plain, nothing, twoApprovals),
-		"second of two":    before("finalize", plain, func(w *workplace) { w.approve() }, twoApprovals),
+		"finished": before("finalize", plain, func(w *workplace) {
+			w.approveUntil(func(s status.Status) bool { return s.RunStatus == status.Finished })
+		}),
+		"first of two":  before("finalize", plain, nothing, twoApprovals),
+		"second of two": before("finalize", plain, func(w *workplace) { w.approve() }, twoApprovals),
 		"revert half approved": before("hybrid", plain, func(w *workplace) {
 			w.revert(cluster.Initial)
 		}, twoApprovals),

@@ -25,9 +25,6 @@ type Course struct {
 // CourseOf computes the Course once for all decisions on a snapshot.
 func CourseOf(m config.Migration, s record.State, snap facts.Snapshot) Course {
 	var out Course
-	if !m.Journey() {
-		return out
-	}
 	c := upgrade.Cluster{Migration: m, State: s, Snapshot: snap}
 	for _, p := range catalog.All() {
 		if !p.Journey {

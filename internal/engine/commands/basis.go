@@ -51,6 +51,7 @@ var decisionTexts = map[record.Kind]string{
 	record.KindLapsed:        "withdrew the first approval",
 	record.KindPlanVoid:      "ended the plan",
 	record.KindSkipped:       "skipped the plan",
+	record.KindOnward:        "requested the plan retire",
 	record.KindPaused:        "paused it",
 	record.KindResumed:       "resumed it",
 	record.KindRetried:       "retried the blocked step",

@@ -18,7 +18,7 @@ func pause(in *Input, revertTo string) Command {
 	s := in.State
 	individual := s.Paused && !s.FleetPause
 	sameRequest := revertTo == "" || revertTo == string(s.RequestedRevert())
-	plansRemain := s.Phase != cluster.Finalize || in.Config.Journey()
+	plansRemain := s.Phase != cluster.Finalize || in.Config.Journey() || s.Onward
 	switch {
 	case individual && sameRequest:
 		return in.alreadyPaused()
@@ -121,6 +121,23 @@ func skipTargets(in *Input) []string {
 		return nil
 	}
 	return []string{next.Name}
+}
+
+// retire only starts the watch for ZooKeeper's other clients. The plan that follows needs an approval.
+func retire(in *Input, _ string) Command {
+	switch s := in.State; {
+	case s.Did(catalog.Retire) && !s.Completed[catalog.Retire].Skipped:
+		return impossible(AlreadyDone, "ZooKeeper has already been decommissioned")
+	case !in.Config.AcceptsSoftware():
+		return impossible("not-now", "migrator does not stop ZooKeeper on Kubernetes: remove it with the chart's values from %s",
+			cmdline.For(in.Migration, "migrator migration export --format helm").Code())
+	case s.Finished:
+		return possible().as("Decommission ZooKeeper", true)
+	case s.Onward:
+		return impossible(AlreadyDone, "the plan retire is offered when its gates pass")
+	default:
+		return impossible("not-now", "Kafka needs ZooKeeper until the migration is finalized")
+	}
 }
 
 func drill(in *Input, _ string) Command {

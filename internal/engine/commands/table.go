@@ -21,6 +21,7 @@ type Name string
 const (
 	Approve          Name = "advance"
 	Skip             Name = "skip"
+	Retire           Name = "retire"
 	Pause            Name = "pause"
 	Resume           Name = "resume"
 	Retry            Name = "retry"
@@ -124,6 +125,7 @@ func rules() []rule {
 	return []rule{
 		{name: Approve, check: approve},
 		{name: Skip, check: skip, targets: skipTargets},
+		{name: Retire, check: retire, lockless: true},
 		{name: Pause, check: pause, targets: revertTargets, lockless: true},
 		{name: Resume, check: resume, lockless: true},
 		{name: Retry, check: retry},
@@ -181,7 +183,7 @@ func (in *Input) evaluate(r rule, on string) (c Command) {
 		c = impossible("journal", "blocked: journal: %s; restart the service when its data directory is writable again", in.Broken)
 	case in.LockDenied != "" && !r.lockless:
 		c = impossible("gates", "%s", in.LockDenied)
-	case in.State.Finished && !revertsUpgrade:
+	case in.State.Finished && !revertsUpgrade && r.name != Retire:
 		c = impossible("finished", "the migration is finished")
 	default:
 		c = r.check(in, on)

@@ -61,3 +61,8 @@ func (c *commander) skip(r request) error {
 	row, _ := catalog.Named(r.Skip)
 	return c.note(r, record.KindSkipped, record.Body{Plan: &record.PlanRef{Of: row.Name, Phase: row.To}})
 }
+
+// requestRetire continues a finished migration with that optional plan.
+func (c *commander) requestRetire(r request) error {
+	return c.note(r, record.KindOnward, record.Body{Plan: &record.PlanRef{Of: catalog.Retire, Phase: c.rec.state.Phase}})
+}

@@ -67,7 +67,7 @@ func (c *commander) command(r request) {
 // needsPoll is false for a command that only changes the journal. After a restart of the service, a
 // retry must see which nodes are down.
 func (c *commander) needsPoll(r request) bool {
-	return !slices.Contains([]Verb{Pause, Resume, Retry, Withdraw, Rehearsal}, r.Verb) || r.Verb == Retry && !c.eval.seen
+	return !slices.Contains([]Verb{Pause, Resume, Retry, Withdraw, Retire, Rehearsal}, r.Verb) || r.Verb == Retry && !c.eval.seen
 }
 
 // admit is the only place that decides whether a command is possible. The row has a code only if it is
@@ -169,7 +169,8 @@ func (c *commander) execute(r request, row commands.Command, rejected error) err
 		commands.Pause: c.pause, commands.FleetPause: c.pause,
 		commands.Resume: c.resume, commands.FleetResume: c.resume,
 		commands.Withdraw: c.withdraw, commands.FleetWithdraw: c.withdraw,
-		commands.Skip: c.skip, commands.Retry: c.retry, commands.Abandon: c.abandon, commands.Drill: c.startDrill,
+		commands.Skip: c.skip, commands.Retire: c.requestRetire,
+		commands.Retry: c.retry, commands.Abandon: c.abandon, commands.Drill: c.startDrill,
 		commands.Revert: c.startRevert, commands.Repair: c.approveRepair, commands.Rehearsal: c.register,
 		commands.Override: c.override, commands.WithdrawOverride: c.withdrawOverride, commands.DeclareLost: c.declareLost,
 		commands.NodeAccept: c.acceptEdits, commands.NodeRestart: c.restart, commands.NodeRestore: c.restore,

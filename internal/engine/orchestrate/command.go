@@ -25,6 +25,7 @@ const (
 	Drill     Verb = "drill"
 	Revert    Verb = "revert"
 	Withdraw  Verb = "withdraw"  // the first of two approvals
+	Retire    Verb = "retire"    // request that plan for a finished migration
 	Abandon   Verb = "abandon"   // the running plan
 	Node      Verb = "node"      // add, replace, remove or restart nodes, or accept their edited files
 	Repair    Verb = "repair"    // approve the offered repairs, apply direct changes, or write lost topic IDs back

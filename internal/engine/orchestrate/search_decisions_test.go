@@ -62,6 +62,9 @@ var decisionEvents = []event{
 	{name: "skip", verb: orchestrate.Advance, apply: func(r *searchRun) bool {
 		return r.dropPlan(orchestrate.Command{Verb: orchestrate.Advance, Skip: r.scenario.plan})
 	}},
+	{name: "retire", verb: orchestrate.Retire, apply: func(r *searchRun) bool {
+		return r.command(orchestrate.Command{Verb: orchestrate.Retire}) == nil
+	}},
 	{name: "repair", verb: orchestrate.Repair, apply: func(r *searchRun) bool { return repairTopicIDs(r.command) == nil }},
 	{name: "rehearsal", verb: orchestrate.Rehearsal, apply: (*searchRun).registerRehearsal},
 

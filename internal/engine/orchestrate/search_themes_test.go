@@ -36,6 +36,7 @@ var searchThemes = []theme{
 	{"soak drill", "longer-soak", "kill pause"},
 	{"soak finalize-hook leave", "foreign-digest", "pause"},
 	{"raise retire leave", "abandon skip", "pause kill"},
+	{"retire", "retire", "skip kill"},
 	{"load-roll", "repair", "topic-id-lost"},
 	{"critical-roll", "consumer-hangs", "kill takeover pause revert stop-lost"},
 	{"stop-controllers systemd-stop broker-roll", "stop-slow", "kill"},

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/commands"
 	"migrator/internal/engine/dryrun"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
@@ -222,6 +223,33 @@ func TestRetire_WaitsForManualStopWithoutCommand(t *testing.T) {
 		}
 		tr.c.ZooKeeper(0)
 		tr.finishUpgrade()
+	})
+}
+
+func TestRetire_IsOfferedOnRequestWithoutSoftware(t *testing.T) {
+	withoutSoftware := func(m *config.Migration) {
+		for i := range m.Nodes {
+			m.Nodes[i].Software = nil
+		}
+	}
+	runUpgradeTest(t, simcluster.Options{From: "3.9.2"}, withoutSoftware, func(tr *fixture) {
+		retire := orchestrate.Command{Verb: orchestrate.Retire}
+		tr.reachUnblocked(isOffered("finalize"))
+		tr.assertRejected(tr.m.Do(tr.t.Context(), retire), "until the migration is finalized")
+		if s := tr.reachUnblocked(hasRunStatus(status.Finished)); !strings.Contains(s.Story.ToDo, "migration retire") {
+			tr.t.Errorf("the status says %q", s.Story.ToDo)
+		}
+		tr.c.SetZooKeeperClients("192.0.2.7")
+		tr.do(retire)
+		tr.reachUnblocked(func(s status.Status) bool { return strings.Contains(s.Story.Why, "192.0.2.7 had 1 session") })
+		tr.do(orchestrate.Command{Verb: orchestrate.Advance, Skip: "retire"})
+		tr.reachUnblocked(hasRunStatus(status.Finished))
+		tr.c.SetZooKeeperClients()
+		tr.do(retire)
+		tr.restart(withConfig(withoutSoftware)).reachUnblocked(isOffered("retire"))
+		if s := tr.reachUnblocked(hasRunStatus(status.Finished)); tr.c.Arrived().ZooKeeper || s.Command(commands.Retire, "").Possible {
+			tr.t.Errorf("ZooKeeper still runs, or can be retired again: %+v", s.Story)
+		}
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/engine/commands"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
@@ -224,7 +225,7 @@ func describeActivity(in Input, s Status) Story {
 		return Story{State: StoryWorking, Headline: membershipHeadline(in), Why: waitingFor(in), ToDo: nothing}
 	case in.State.Run != nil:
 		return Story{State: StoryWorking, Headline: "Preparing the next step.", ToDo: nothing}
-	case (in.Config.Journey() || in.Course.Adoption != nil) && isUnplannable(in):
+	case (hasLaterPlans(in) || in.Course.Adoption != nil) && isUnplannable(in):
 		return Story{State: StoryWaiting, Headline: "The next plan cannot be built.", Why: in.OfferFault, ToDo: "Fix the cause. The plan is then offered automatically."}
 	case in.State.Phase == cluster.Finalize && !in.State.Onward:
 		return Story{State: StoryLooking, Headline: "Verifying that all nodes run without ZooKeeper.", Why: waitingFor(in), ToDo: nothing}
@@ -235,8 +236,12 @@ func describeActivity(in Input, s Status) Story {
 
 func describeFinished(in Input) Story {
 	out := Story{State: StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "If ZooKeeper still runs, stop it when no other system uses it. Keep the evidence report.", Act: act("evidence", "Report", cmdline.For(in.Name, "migrator migration evidence"))}
+	if in.table.Get(commands.Retire, "").Possible {
+		out.ToDo = "Keep the evidence report. To stop ZooKeeper when no other system uses it, run " + cmdline.For(in.Name, "migrator migration retire").Code() + "."
+	}
 	if isZooKeeperRetired(in) {
-		out.Headline, out.Why, out.ToDo = "The cluster runs on KRaft, and ZooKeeper is stopped.", cmdline.For(in.Name, "migrator plan --journey").Code()+" lists the changes that remain outside Kafka", "Keep the evidence report."
+		out.Headline, out.ToDo = "The cluster runs on KRaft, and ZooKeeper is stopped.", "Keep the evidence report."
+		out.Why = "decommission.md in the manual lists the changes that remain outside Kafka"
 	}
 	if awaitsHandBack(in) {
 		out.ToDo += " Before the next helm upgrade, apply the values from " + cmdline.For(in.Name, "migrator migration export --format helm").Code() + "."

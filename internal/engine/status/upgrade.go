@@ -143,6 +143,8 @@ func (p Problem) withOldClients(in *Input) Problem {
 	return p
 }
 
+func hasLaterPlans(in Input) bool { return in.Config.Journey() || in.State.Onward }
+
 // isUnplannable reports whether the next plan cannot be built although its gates pass.
 func isUnplannable(in Input) bool { return in.OfferFault != "" && in.Decision.Why == in.OfferFault }
 

@@ -167,7 +167,11 @@ func (t *builder) addNotice(e record.Event) {
 	case record.KindReturned:
 		t.addEvent(e, Said, "", "broker %d, which was accepted as lost, returned", b.Returned.Node)
 	case record.KindOnward:
-		t.addEvent(e, Done, "", "finalized the migration; the upgrade plans follow")
+		if b.Plan != nil {
+			t.addEvent(e, Said, "", "requested %s", planName(b.Plan.Of))
+		} else {
+			t.addEvent(e, Done, "", "finalized the migration; the upgrade plans follow")
+		}
 	case record.KindSkipped:
 		t.addEvent(e, Said, "", "skipped %s", planName(b.Plan.Of))
 	case record.KindFinished:

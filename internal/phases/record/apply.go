@@ -107,6 +107,9 @@ func (s *State) apply(e Event) error {
 		return s.Incidents.apply(e)
 	case KindOnward:
 		s.Onward, s.Finished, s.Adopt = true, false, false
+		if requested := e.Body.Plan; requested != nil { // it may have been skipped
+			delete(s.Completed, requested.Of)
+		}
 		return nil
 	case KindSkipped:
 		return with(e.Body.Plan, func(p PlanRef) error {

@@ -73,7 +73,7 @@ func subjectOf(before State, e Event) (subject string, isDecision bool) {
 		}
 		return subject, true
 	default:
-		return "", slices.Contains([]Kind{KindResumed, KindRetried, KindLapsed, KindEdited, KindRepair}, e.Kind)
+		return "", slices.Contains([]Kind{KindResumed, KindRetried, KindLapsed, KindEdited, KindRepair, KindOnward}, e.Kind)
 	}
 }
 

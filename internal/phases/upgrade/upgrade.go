@@ -33,7 +33,12 @@ const (
 // Needs determines whether an upgrade plan has work to do.
 func (c Cluster) Needs(p catalog.Plan) Need {
 	m := c.Migration
-	if !m.Journey() || p.OnDemand || c.State.Did(p.Name) || p.To == cluster.Initial && (m.Route == config.Express || c.Begun()) {
+	requested := p.Name == catalog.Retire && c.State.Onward && !c.State.Finished
+	if !m.Journey() && !requested {
+		return None
+	}
+	tooLate := p.To == cluster.Initial && (m.Route == config.Express || c.Begun())
+	if p.OnDemand || c.State.Did(p.Name) || tooLate {
 		return None
 	}
 	switch {

@@ -187,6 +187,11 @@ func (c *Client) Abandon(ctx context.Context, name string, order Command) error 
 	return c.command(ctx, name, "abandon", order)
 }
 
+// Retire requests the plan that decommissions ZooKeeper.
+func (c *Client) Retire(ctx context.Context, name string, order Command) error {
+	return c.command(ctx, name, "retire", order)
+}
+
 // Withdraw cancels a scheduled plan, the first of two approvals, or an override.
 func (c *Client) Withdraw(ctx context.Context, name string, order Command) error {
 	return c.command(ctx, name, "withdraw", order)

@@ -33,7 +33,9 @@ const (
 )
 
 func verbs() []orchestrate.Verb {
-	return []orchestrate.Verb{orchestrate.Advance, orchestrate.Pause, orchestrate.Resume, orchestrate.Retry, orchestrate.Drill, orchestrate.Revert, orchestrate.Abandon, orchestrate.Node, orchestrate.Repair, orchestrate.Withdraw, orchestrate.Rehearsal}
+	return []orchestrate.Verb{orchestrate.Advance, orchestrate.Pause, orchestrate.Resume, orchestrate.Retry, orchestrate.Drill,
+		orchestrate.Revert, orchestrate.Abandon, orchestrate.Node, orchestrate.Repair, orchestrate.Withdraw, orchestrate.Rehearsal,
+		orchestrate.Retire}
 }
 
 // approves reports whether a verb can be the first of two approvals.

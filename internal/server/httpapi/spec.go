@@ -126,6 +126,7 @@ func describeVerb(verb string) string {
 		"repair":    "approve a repair of the metadata in ZooKeeper or in the metadata log; without a digest, the error response contains the plan",
 		"abandon":   "end the running plan at a step that has changed nothing",
 		"withdraw":  "cancel a scheduled plan, a first approval or an override",
+		"retire":    "watch ZooKeeper's clients after a finished migration, and then offer the plan that stops it",
 		"rehearsal": "register a successful rehearsal",
 	}[strings.ToLower(verb)]
 }
