@@ -11,14 +11,15 @@ func addCommands(root *cobra.Command) {
 			root.AddCommand(c)
 		}
 	}
-	section("migrate", "Migrate a cluster:", newInitCommand(), newPreflightCommand(), newPlanCommand(), newServeCommand(), newStatusCommand(), newAdvanceCommand())
+	section("migrate", "Migrate a cluster:", newInitCommand(), newGrantCommand(), newPreflightCommand(), newPlanCommand(),
+		newServeCommand(), newStatusCommand(), newAdvanceCommand())
 	section("trouble", "When something goes wrong:", newPauseCommand(), newResumeCommand(), newRetryCommand(), newRevertCommand())
 	section("try", "Try and rehearse:", newDemoCommand(), newRehearseCommand())
 	section("subjects", "More commands, by subject:",
 		newSubject("migration", "follow, verify and document one migration",
 			newWatchCommand(), newWaitCommand(), newJournalCommand(), newAuditCommand(), newDrillCommand(), newEvidenceCommand(),
 			newExportCommand(), newApplicationsCommand(), newSkipCommand(), newWithdrawCommand(), newAbandonCommand(),
-			newRepairCommand(), newRehearsalCommand(), newPhasesCommand()),
+			newRepairCommand(), newRetireCommand(), newRehearsalCommand(), newPhasesCommand()),
 		newSubject("fleet", "review, approve and pause many clusters together",
 			newFleetStatusCommand(), newFleetReadinessCommand(), newFleetCalendarCommand(), newFleetReviewCommand(), newFleetApproveCommand(), newFleetPauseCommand(), newFleetResumeCommand(), newFleetWithdrawCommand()),
 		newSubject("node", "install the controllers; read a node's logs; add, replace or remove a broker",
@@ -26,8 +27,8 @@ func addCommands(root *cobra.Command) {
 				newLogCommand(), newFileCommand(), newDeliverCommand(), newPodCommand(), newRemoveLimitCommand())...),
 		newSubject("gate", "list the gates, or override one", newGateListCommand(), newOverrideCommand()),
 		newQuorumCommand(),
-		newSubject("service", "manage the service's users, notifications, snapshots and standby",
-			newTokenCommand(), newNotifyCommand(), newSnapshotCommand(), newTakeOverCommand()),
+		newSubject("service", "set up the service; manage its users, notifications, snapshots and standby",
+			newServiceInstallCommand(), newTokenCommand(), newNotifyCommand(), newSnapshotCommand(), newTakeOverCommand()),
 		newBackupCommand())
 	section("reference", "Look up and check:", newFindingsCommand(), newValidateCommand())
 	root.AddCommand(newLabCommand(), newManCommand(), newVersionCommand())

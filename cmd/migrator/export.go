@@ -72,7 +72,7 @@ the StatefulSet as a server-side dry run, and runs its entrypoint in trial pods.
 				return err
 			}
 			reading := startActivity(cmd.ErrOrStderr(), "Reading the cluster")
-			s, err := dryrun.Look(cmd.Context(), m, cluster.Phase(phase), b.kept(m), newLog(cmd, p.LogLevel))
+			s, err := dryrun.Look(cmd.Context(), m, cluster.Phase(phase), b.kept(m), newQuietLog(cmd, p.LogLevel))
 			reading.stop()
 			if err != nil {
 				return err

@@ -30,6 +30,9 @@ process, with their own ports and files. It inspects this host and, with --ssh, 
 hosts, using sudo if that needs no password. Keys, ports and jump hosts are taken from
 ~/.ssh/config.
 
+On a secured cluster, init gives the controller listener the same protection as the
+inter-broker listener. It generates the passwords that this needs into NAME-secrets.properties.
+
 If a migration has already begun, init lists the existing controllers instead. If every
 broker is in KRaft mode, pass one of them as --bootstrap.
 
@@ -100,8 +103,11 @@ func newInitCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if c, err = deriveSecurity(cmd.Context(), a.out, c); err != nil {
+				return err
+			}
 			done()
-			return writeDraft(cmd.OutOrStdout(), a.out, c)
+			return writeDraft(cmd.OutOrStdout(), cmd.ErrOrStderr(), a.out, c)
 		},
 	}
 	cmd.Flags().StringVar(&a.connect, "zookeeper", "", "the brokers' zookeeper.connect, including the chroot")
@@ -219,11 +225,11 @@ func (a asked) sshLogin() (*config.SSH, error) {
 }
 
 // writeDraft writes to a file that was not there, or to standard output for -.
-func writeDraft(stdout io.Writer, out string, c draft.Cluster) error {
+func writeDraft(stdout, stderr io.Writer, out string, c draft.Cluster) error {
 	text := draft.YAML(c)
 	if out == "-" {
 		_, err := io.WriteString(stdout, text)
-		return err
+		return errors.Join(err, writeCredentials(stderr, c))
 	}
 	switch err := writeFilled(out, []byte(text)); {
 	case errors.Is(err, fs.ErrExist):
@@ -234,7 +240,7 @@ func writeDraft(stdout io.Writer, out string, c draft.Cluster) error {
 	if _, err := io.WriteString(stdout, describeDraft(out, text, c)); err != nil {
 		return err
 	}
-	if err := writeSetup(stdout, out, c); err != nil {
+	if err := errors.Join(writeCredentials(stdout, c), writeSetup(stdout, out, c)); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintf(stdout, "%sNext, run: %s\n",
@@ -252,12 +258,6 @@ func describeDraft(out, text string, c draft.Cluster) string {
 	}
 	if c.Quorum != nil {
 		fmt.Fprintln(&b, c.Quorum.Notice())
-	}
-	if c.WeakerQuorum() {
-		fmt.Fprintln(&b, "WARNING: the brokers require TLS or SASL, but the proposed controller listener is PLAINTEXT, so anyone who can reach it can change the cluster's metadata. To secure it, see secured.md in the manual.")
-	}
-	if c.UnencryptedQuorum() {
-		fmt.Fprintln(&b, "WARNING: the brokers use TLS, but the proposed controller listener is SASL_PLAINTEXT, so metadata and passwords would be sent unencrypted. To use TLS there, see kubernetes.md in the manual.")
 	}
 	return b.String()
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,7 +14,7 @@ import (
 func TestWriteDraft_CountsTheMissingValues(t *testing.T) {
 	var out strings.Builder
 	file := filepath.Join(t.TempDir(), "migrations.yaml")
-	if err := writeDraft(&out, file, draft.Cluster{Name: "payments", ID: "the-id", Brokers: []draft.Broker{{ID: 1}}}); err != nil {
+	if err := writeDraft(&out, io.Discard, file, draft.Cluster{Name: "payments", ID: "the-id", Brokers: []draft.Broker{{ID: 1}}}); err != nil {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(file)

@@ -94,7 +94,14 @@ func confirmInstall(cmd *cobra.Command, hosts []*hostsetup.Host, yes, replace bo
 		return &answered{code: exitRefused, text: "nothing was changed: correct the blocked changes, and repeat this command"}
 	case anyStep(hostsetup.Differs) && !replace:
 		return &answered{code: exitRefused, text: "nothing was changed, because existing files or directories differ: compare them, and pass --replace to replace them"}
-	case yes || !anyStep(hostsetup.Pending, hostsetup.Differs):
+	}
+	return confirmChanges(cmd, yes || !anyStep(hostsetup.Pending, hostsetup.Differs))
+}
+
+// confirmChanges asks before the changes that a command has just printed.
+func confirmChanges(cmd *cobra.Command, confirmed bool) error {
+	switch {
+	case confirmed:
 		return nil
 	case !canPrompt(cmd):
 		return &answered{code: exitWaiting, text: "nothing was changed: apply the changes with --yes"}

@@ -69,7 +69,7 @@ does not.`,
 				return err
 			}
 			reading := startActivity(cmd.ErrOrStderr(), "Reading the cluster")
-			s, err := dryrun.Look(cmd.Context(), m, want, b.kept(m), newLog(cmd, p.LogLevel))
+			s, err := dryrun.Look(cmd.Context(), m, want, b.kept(m), newQuietLog(cmd, p.LogLevel))
 			if err == nil && s.Next.Name == string(cluster.Load) && b.revert == "" {
 				s.Snapshot.Monitoring = survey.Monitoring(cmd.Context(), m, s.Snapshot)
 			}

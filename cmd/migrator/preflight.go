@@ -56,7 +56,7 @@ that readiness report to a file.`,
 				return err
 			}
 			checking := startActivity(cmd.ErrOrStderr(), "Checking the cluster")
-			doc, err := preflight.Run(cmd.Context(), m, newLog(cmd, p.LogLevel), checking.counter("znodes found so far"))
+			doc, err := preflight.Run(cmd.Context(), m, newQuietLog(cmd, p.LogLevel), checking.counter("znodes found so far"))
 			checking.stop()
 			if err != nil {
 				return err

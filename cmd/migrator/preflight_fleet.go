@@ -23,7 +23,7 @@ func preflightFleet(cmd *cobra.Command, migrations []config.Migration, reports r
 	if err != nil {
 		return err
 	}
-	log := newLog(cmd, p.LogLevel)
+	log := newQuietLog(cmd, p.LogLevel)
 	checking := startActivity(cmd.ErrOrStderr(), fmt.Sprintf("Checking %d clusters", len(migrations)))
 	report, err := readiness.Check(cmd.Context(), migrations, log)
 	checking.stop()

@@ -16,7 +16,8 @@ func TestWording_InitKeepsAnExistingFile(t *testing.T) {
 	if err := os.WriteFile(out, []byte("migrations: []\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := writeDraft(io.Discard, out, draft.Cluster{}); err == nil || !strings.HasPrefix(err.Error(), out+" exists and is not overwritten") {
+	err := writeDraft(io.Discard, io.Discard, out, draft.Cluster{})
+	if err == nil || !strings.HasPrefix(err.Error(), out+" exists and is not overwritten") {
 		t.Errorf("got %v", err)
 	}
 }

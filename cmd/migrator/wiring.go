@@ -73,6 +73,14 @@ func newLog(cmd *cobra.Command, level slog.Level) *slog.Logger {
 	return service.NewLogger(cmd.ErrOrStderr(), level)
 }
 
+// newQuietLog is for a command whose own output explains each failed read.
+func newQuietLog(cmd *cobra.Command, level slog.Level) *slog.Logger {
+	if !cmd.Flags().Changed("log-level") && level == slog.LevelInfo {
+		level = slog.LevelError
+	}
+	return newLog(cmd, level)
+}
+
 // loadFile reads migrations.yaml; that it is absent is a fault of the command line.
 func loadFile(path string) (config.File, error) {
 	f, err := config.Load(path)

@@ -84,6 +84,9 @@ func (a Access) IsLocal() bool { return a.way().local }
 // IsRemote reports whether the node's files are accessed through remote commands.
 func (a Access) IsRemote() bool { return a.way().remote }
 
+// IsSSH reports whether migrator logs in to the host.
+func (a Access) IsSSH() bool { return a.Kind == OverSSH }
+
 // Container identifies the container in which the node's commands run by the command prefix that
 // enters it. It returns "" if the commands run directly on a host.
 func (a Access) Container() string {

@@ -16,7 +16,8 @@ import (
 
 // checker turns raw text into values and collects every problem on the way.
 type checker struct {
-	unreadSoftware bool // an entry of software of this migration has a fault
+	paths          [][2]string // local ones, as written and expanded
+	unreadSoftware bool        // an entry of software of this migration has a fault
 
 	file      string // its path, where it is one of several
 	doc       ast.Node

@@ -160,10 +160,11 @@ func (c *checker) absolute(at, file string) string {
 
 // here is absolute for a file on the service's machine, where ~ is its user's home.
 func (c *checker) here(at, file string) string {
+	whole, err := homedir.Path(file)
+	c.paths = append(c.paths, [2]string{file, whole})
 	if !strings.HasPrefix(file, "~") {
 		return c.whole(at, file, "/etc/migrator/")
 	}
-	whole, err := homedir.Path(file)
 	if err != nil {
 		c.add(at, "%v", err)
 	}

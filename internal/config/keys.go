@@ -69,9 +69,12 @@ func KeySections() []KeySection {
 			{"quorum.listener.name", "text", "`CONTROLLER`", "The listener name in `listeners` and `controller.listener.names`. It must differ from all broker listener names.", "CONTROLLER"},
 			{"quorum.listener.protocol", "`PLAINTEXT`, `SSL`, `SASL_PLAINTEXT`, `SASL_SSL`", "`PLAINTEXT`", "The security protocol of the listener.", "PLAINTEXT"},
 			{"quorum.listener.port", "number", "`9093`", "The default port for controllers that do not set `port`.", "9093"},
+			{"quorum.listener.configs_from", "text", "",
+				"A broker listener. Each node copies its own `listener.name.*` configs for TLS, Kerberos and OAuth from there.", "INTERNAL"},
 			{"quorum.client_properties", "path", "", "A client properties file for the controllers, as an alternative to `tls` and `sasl`.", ""},
 			{"quorum.tls", "keys", "same as `kafka.tls`", "TLS for migrator's connections to the controllers. See [`tls`](#tls).", ""},
-			{"quorum.sasl", "keys", "no authentication", "The SASL credentials of migrator for the controllers. SCRAM is not possible. See [`sasl`](#sasl). Required if the controller listener uses SASL.", ""},
+			{"quorum.sasl", "keys", "same as `kafka.sasl` with Kerberos or OAuth",
+				"The SASL credentials of migrator, if the controller listener uses SASL. SCRAM is not possible. See [`sasl`](#sasl).", ""},
 		}},
 		{"`brokers` and `controllers`", "One entry can describe many nodes: `{id: 1-60, host: \"kafka[01:60].example.com\", rack: [a, b, c]}`. An entry can also override any key of [`broker_defaults`](#broker_defaults-and-controller_defaults).", []Key{
 			{"brokers", "list", requiredKey, "Every broker of the cluster.", ""},

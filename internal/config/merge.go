@@ -48,7 +48,7 @@ func (d locatedMigration) pathFrom(other locatedMigration, at string) string {
 // judge validates each file, and then the constraints between migrations. path is used only for
 // display.
 func judge(path string, parts []configFile) (File, error) {
-	f := File{Path: path}
+	f := File{Path: path, LocalPaths: map[string]string{}}
 	all := f.readFiles(parts)
 	checkDuplicateMigrations(all)
 	checkNodeConflicts(all)
@@ -67,6 +67,9 @@ func judge(path string, parts []configFile) (File, error) {
 	var problems []Problem
 	for _, p := range parts {
 		problems = append(problems, setProblemFile(p.c.file, p.c.groupedProblems())...)
+		for _, local := range p.c.paths {
+			f.LocalPaths[local[0]] = local[1]
+		}
 		f.Secrets = append(f.Secrets, p.c.secrets...)
 		f.Warnings = append(f.Warnings, setProblemFile(p.c.file, sortByPosition(p.c.warnings))...)
 	}

@@ -122,6 +122,7 @@ func (c *checker) quorum(at string, raw rawMigration, m *Migration) {
 		l.Name = strings.ToUpper(v) // Kafka folds names in listeners, and nowhere else
 	}
 	c.word(at+".listener.protocol", q.Listener.Protocol, protocols(), &l.Protocol)
+	l.ConfigsFrom, _ = c.scalar(at+".listener.configs_from", q.Listener.From)
 	c.number(at+".listener.port", q.Listener.Port, 1, 65535, &l.Port)
 }
 

@@ -1,7 +1,6 @@
 package config
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"reflect"
@@ -36,11 +35,16 @@ func (c *checker) groupedProblems() []Problem {
 	for _, key := range order {
 		for _, p := range c.collapseGroup(groups[key]) {
 			if c.open[p.Line] {
-				p.Message = "not filled in yet"
+				p.Message = notFilledIn
 			}
 			if !slices.Contains(out, p) {
 				out = append(out, p)
 			}
+		}
+	}
+	for line := range c.open { // an optional key has no other problem
+		if !slices.ContainsFunc(out, func(p Problem) bool { return p.Line == line }) {
+			out = append(out, Problem{Line: line, Column: 1, Message: notFilledIn})
 		}
 	}
 	return sortByPosition(out)
@@ -78,15 +82,26 @@ func sortByPosition(list []Problem) []Problem {
 	return list
 }
 
-// placeholderPattern matches an empty key that migrator init marked with FILL IN.
-var placeholderPattern = regexp.MustCompile(`^\s*(?:-\s+)?[\w.-]+:\s*# FILL IN:`)
+const notFilledIn = "not filled in yet"
+
+// placeholderPattern matches a key that migrator init marked with FILL IN. It captures the key's indentation.
+var placeholderPattern = regexp.MustCompile(`^(\s*(?:-\s+)?)[\w.-]+:\s*# FILL IN:`)
 
 // placeholderLines returns the line numbers of the placeholders that are still unfilled.
 func placeholderLines(data []byte) map[int]bool {
-	unfilled := map[int]bool{}
-	for i, line := range bytes.Split(data, []byte("\n")) {
-		if placeholderPattern.Match(line) {
-			unfilled[i+1] = true
+	unfilled, last, indent := map[int]bool{}, 0, 0
+	for i, line := range strings.Split(string(data), "\n") {
+		text := strings.TrimSpace(line)
+		if text == "" || text[0] == '#' {
+			continue
+		}
+		depth := strings.Index(line, text)
+		if isItsValue := depth > indent || depth == indent && text[0] == '-'; isItsValue {
+			delete(unfilled, last)
+		}
+		last = 0
+		if m := placeholderPattern.FindStringSubmatch(line); m != nil {
+			unfilled[i+1], last, indent = true, i+1, len(m[1])
 		}
 	}
 	return unfilled

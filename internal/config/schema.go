@@ -30,6 +30,7 @@ type rawMigration struct {
 			Name     text `yaml:"name"`
 			Protocol text `yaml:"protocol"`
 			Port     text `yaml:"port"`
+			From     text `yaml:"configs_from"`
 		} `yaml:"listener"`
 		Login rawKafkaLogin `yaml:",inline"`
 	} `yaml:"quorum"`

@@ -141,8 +141,7 @@ func (c *checker) kafkaLogin(at string, raw rawKafkaLogin, m *Migration) {
 }
 
 // clients reads how this program itself gets in. The controllers take the
-// brokers' TLS unless they have their own; never their SASL, since what
-// brokers know from their log (SCRAM) a controller cannot (KAFKA-15513).
+// brokers' TLS and SASL unless they have their own.
 func (c *checker) clients(at string, raw rawMigration, m *Migration) {
 	c.zooKeeperLogin(at+".zookeeper", raw.ZooKeeper.Login, m)
 	c.kafkaLogin(at+".kafka", raw.Kafka.Login, m)
@@ -160,8 +159,10 @@ func (c *checker) clients(at string, raw rawMigration, m *Migration) {
 	case !secure && m.Quorum.TLS != nil:
 		c.add(at+".quorum.tls", "the controller listener is %s, which does not use TLS", protocol)
 	}
-	switch {
-	case named && m.Quorum.SASL == nil && raw.Quorum.Login.SASL == nil:
+	switch unset := named && raw.Quorum.Login.SASL == nil; {
+	case unset && m.Kafka.SASL.WorksOnControllers():
+		m.Quorum.SASL = m.Kafka.SASL
+	case unset:
 		c.addMissing(at+".quorum.sasl", "the controller listener uses %s, so migrator needs credentials, such as {mechanism: PLAIN, user: migrator, password: {env: KAFKA_PASSWORD}}", protocol)
 	case !named && raw.Quorum.Login.SASL != nil:
 		c.add(at+".quorum.sasl", "the controller listener is %s, which does not use SASL", protocol)
@@ -169,4 +170,14 @@ func (c *checker) clients(at string, raw rawMigration, m *Migration) {
 	if s := m.Quorum.SASL; s != nil && strings.HasPrefix(s.Mechanism, "SCRAM") {
 		c.add(at+".quorum.sasl.mechanism", "%s cannot be used on the controller listener, because its credentials are stored in the metadata log, which needs a quorum (KAFKA-15513): use GSSAPI, OAUTHBEARER, PLAIN over SASL_SSL, or SSL with client certificates", s.Mechanism)
 	}
+}
+
+// WorksOnControllers reports a login that another server verifies. Only the brokers know their passwords.
+func (s *SASL) WorksOnControllers() bool {
+	return s != nil && (s.Mechanism == GSSAPI || s.Mechanism == OAuthBearer)
+}
+
+// HasCertificate reports whether migrator can authenticate with these settings.
+func (t *TLS) HasCertificate() bool {
+	return t != nil && (t.Cert+t.Keystore != "" || t.InlineCert != nil)
 }

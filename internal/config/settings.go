@@ -64,7 +64,7 @@ func (c *checker) addProperties(at string, raw []rawSetting, except map[string]b
 		if secret != nil && !configgen.Secret(key) {
 			c.add(entryPath+".value", "the value of %s is shown in plans and on the dashboard, so it cannot be a secret: write the value itself, or use a Kafka config provider", key)
 		}
-		if configgen.Redact(key, value) != value && !strings.Contains(value, "${") {
+		if configgen.HasSecret(key, value) && !strings.Contains(value, "${") {
 			c.warn(entryPath+".value", "this secret is visible to everyone who can read this file: specify where it is stored instead, %s", sources)
 		}
 		in.hushed = configgen.Secret(key)

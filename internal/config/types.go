@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -18,6 +19,8 @@ type File struct {
 	Quorums    []Migration // clusters without `zookeeper`, of which only the quorum is used
 	Warnings   []Problem   // what is accepted and should not stand there
 	Secrets    []PlacedSecret
+	// LocalPaths are the files of the service's host that it names, by their spelling, which can begin with ~.
+	LocalPaths map[string]string
 }
 
 // Migration describes one cluster to migrate.
@@ -193,6 +196,19 @@ type QuorumListener struct {
 	Name     string
 	Protocol string
 	Port     int
+	// ConfigsFrom is the listener whose TLS and SASL configs each node copies to this one.
+	ConfigsFrom string
+}
+
+// QuorumConfigs is what the nodes' files need to know of the quorum. Every node uses migrator's SASL mechanism.
+func (m Migration) QuorumConfigs() configgen.Quorum {
+	l := m.Quorum.Listener
+	q := configgen.Quorum{Mode: m.Quorum.Mode, ListenerName: l.Name, ListenerProtocol: l.Protocol, ConfigsFrom: l.ConfigsFrom,
+		Voters: m.Inventory().Controllers}
+	if m.Quorum.SASL != nil {
+		q.Mechanism = m.Quorum.SASL.Mechanism
+	}
+	return q
 }
 
 // Node is one node with how to reach and drive it. All placeholders except
@@ -228,6 +244,16 @@ type Setting struct {
 	Secret *LateSecret
 	// Modes limits a broker's setting; empty: every mode.
 	Modes []cluster.Mode
+}
+
+// SecretSetting returns the key of a setting with a password, if the node has one.
+func (n Node) SecretSetting() (key string, found bool) {
+	for _, s := range n.Settings {
+		if configgen.Secret(s.Key) {
+			return s.Key, true
+		}
+	}
+	return "", false
 }
 
 // Commands are argv lists, never shell strings.

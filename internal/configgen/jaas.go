@@ -43,3 +43,11 @@ func redactOptions(key, value string, older *string) (shown string, ok bool) {
 		}
 	}), true
 }
+
+// HasSecret reports whether a config's value contains a secret. A JAAS entry that only names a keytab does not.
+func HasSecret(key, value string) bool {
+	if shown, isJAAS := redactOptions(key, value, nil); isJAAS {
+		return strings.Contains(shown, redactedText)
+	}
+	return Redact(key, value) != value
+}

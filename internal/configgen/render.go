@@ -38,6 +38,7 @@ type Quorum struct {
 	ListenerName     string
 	ListenerProtocol string
 	Mechanism        string // with which everybody logs in to controllers; "" = not known
+	ConfigsFrom      string // the listener whose TLS and SASL configs each node copies; "" = none
 	Voters           []cluster.Node
 }
 
@@ -113,6 +114,11 @@ func render(node cluster.Node, mode cluster.Mode, current []byte, s Settings, ex
 	}
 	if err := r.applyDynamic(mode); err != nil {
 		return Rendered{}, err
+	}
+	if takesExtra(node.Role, mode) {
+		if err := r.copyListenerConfigs(); err != nil {
+			return Rendered{}, err
+		}
 	}
 	if err := checkAfter(node, mode, r.in.doc, s); err != nil {
 		return Rendered{}, err

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 
 	"migrator/internal/config"
+	"migrator/internal/config/secrets"
 	"migrator/internal/engine/dryrun"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -36,6 +37,16 @@ func Check(ctx context.Context, s dryrun.Seen, m config.Migration, progress func
 	report.Add(findings.Judge(read, report.Phase))
 	report.skipUnreachable(read.OutOfReach())
 	return report, nil
+}
+
+// Identities polls a cluster once, and reads only what decides its principals and their permissions.
+func Identities(ctx context.Context, m config.Migration) (findings.Survey, error) {
+	_ = secrets.Fill(ctx, m) // a principal in a missing secret stays unknown
+	s, err := dryrun.Look(ctx, m, "", nil, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return findings.Survey{}, err
+	}
+	return survey.Identities(ctx, m, s.Snapshot)
 }
 
 // Findings evaluates a cluster in the initial phase. It omits clear and skipped findings.

@@ -152,8 +152,8 @@ func TestOnlyRemoteAndTheLabRunCommands(t *testing.T) {
 		if under(f.pkg, "internal/remote") || under(f.pkg, "internal/rehearse/lab") || under(f.pkg, "internal/config/secrets") {
 			continue // secrets runs the operator's password tool on this machine, never a command on a node
 		}
-		if f.at == "internal/server/auth/account.go" {
-			continue // it asks this host's account database
+		if f.at == "internal/server/auth/account.go" || f.pkg == "internal/server/setup" {
+			continue // they ask this host's account database, and run sudo at the operator's terminal
 		}
 		if f.pkg == "test/monitoring/promtest" || f.pkg == "test/nightly" || f.pkg == "test/testcmd" {
 			continue // they start Prometheus, go test and build tools

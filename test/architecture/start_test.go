@@ -23,7 +23,8 @@ func TestStart_HasOnePathThroughTheGuard(t *testing.T) {
 		{" guardStart()", "", in(nodectlPackage, "start_guard.go checkData")},
 		// A new caller must not pass a start command. Send refuses one.
 		{"nodectl.Run", "", append(in(executePackage, "archive.go archive", "archive.go archiveContents", "archive.go probeMkdir",
-			"install.go preserveProperties", "reboot.go disable", "reboot.go enable"), stepsPackage+"steps.go run")},
+			"install.go preserveProperties", "install.go removePermissions", "reboot.go disable", "reboot.go enable",
+			"restrict.go restrictMetadataLog", "restrict.go restrictProperties"), stepsPackage+"steps.go run")},
 		{" Run()", nodectlPackage, in(nodectlPackage, "command.go runOrLose", "ownership.go Chown",
 			"start_guard.go SendStart", "start_guard.go resetsFailedUnit")},
 		{" runOrLose()", "", in(nodectlPackage, "command.go Send", "disrupt.go SendStop")},

@@ -16,6 +16,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/preflight"
 )
@@ -105,8 +106,14 @@ func TestCompose_BitnamiWithAliasesAndSASL(t *testing.T) {
 	m.copyProperties(dir, "/opt/bitnami/kafka/config/server.properties")
 	example := strings.NewReplacer("/srv/kafka", dir, "2181/kafka", "2181", "prefix: KAFKA_", "prefix: KAFKA_CFG_", "=kafka-storage", "=kafka-storage.sh").Replace(m.readDoc("examples/compose/migrations.yaml"))
 	m.put("ops", config, example+quickGates)
-	t.Log(m.migrator(0, "preflight", "--config", config))
+	if findings := m.migrator(3, "preflight", "--config", config); !strings.Contains(findings, "MIG476") {
+		t.Errorf("preflight accepts the example's PLAINTEXT controller listener:\n%s", findings)
+	}
 	m.startServiceInContainer()
+	m.until("the finding is overridden", 5*time.Minute, func() bool {
+		_, err := m.cli("gate", "override", "payments", "--gate", gates.PreflightUse, "--reason", "only the containers reach that port")
+		return err == nil
+	})
 	m.drive(15*time.Minute, atRest(cluster.Load))
 
 	// A mount that is edited after preflight must block the roll before the broker is stopped.

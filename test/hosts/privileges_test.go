@@ -58,7 +58,7 @@ func (c *restrictedCluster) expectOnlyMissingACLs() {
 		}
 	}
 	for _, a := range documentedACLs {
-		options := fmt.Sprintf("--operation %s --%s", a.Operation, strings.ToLower(a.Resource))
+		options := a.Purpose
 		if named := strings.Contains(remedies, options); named != (a.Need == privileges.Required) {
 			c.t.Errorf("MIG337 names %s: %v", options, named)
 		}

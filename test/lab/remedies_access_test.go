@@ -86,8 +86,10 @@ func (r *remedyLab) missingPermissions() {
 	address := regexp.MustCompile(`SASL_PLAINTEXT://(\S+)`).FindStringSubmatch(r.read(r.c.PropertiesPath(1)))[1]
 	login := fmt.Sprintf("bootstrap: [%q]\n      sasl: {mechanism: SCRAM-SHA-256, user: migrator, password: {file: %q}}", address, secretFile(r.t, "migrator"))
 	r.config = writeFile(r.t, regexp.MustCompile(`bootstrap: .*`).ReplaceAllLiteralString(r.read(r.config), login))
-	for range 2 { // Describe and DescribeConfigs
-		_, args, _ := strings.Cut(r.remedy("MIG337", "*"), "ADMIN.properties")
+	r.remedy("MIG337", "*")
+	_, commands, _ := runMigrator(r.ctx, r.t, "grant", "--config", r.config)
+	for command := range strings.Lines(commands) {
+		_, args, _ := strings.Cut(command, "ADMIN.properties")
 		r.tool("kafka.admin.AclCommand", append([]string{"--bootstrap-server", r.c.Bootstrap()[0]}, strings.Fields(strings.ReplaceAll(args, "'", ""))...)...)
 	}
 	r.awaitAccess("migrator", "moved", nil)

@@ -103,7 +103,9 @@ func TestTokens_ChangesReachZooKeeperModeBrokers(t *testing.T) {
 	t.Parallel()
 	const listener = "SASL_PLAINTEXT://127.0.0.1:{port}"
 	h := &manualMigration{t: t}
-	h.c = startCluster(t, lab.Options{Brokers: 2, ExtraController: []string{"metadata.log.max.snapshot.interval.ms=2000"}, ExtraBroker: []string{
+	quorumLogin := "listener.name.controller.plain.sasl.jaas.config=" + manualLogins()
+	controller := []string{"metadata.log.max.snapshot.interval.ms=2000", quorumLogin}
+	h.c = startCluster(t, lab.Options{Brokers: 2, ExtraController: controller, BrokerSettings: []string{quorumLogin}, ExtraBroker: []string{
 		"listeners=" + listener, "advertised.listeners=" + listener,
 		"security.inter.broker.protocol=SASL_PLAINTEXT", "sasl.mechanism.inter.broker.protocol=PLAIN", "sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256",
 		"listener.name.sasl_plaintext.plain.sasl.jaas.config=" + manualLogins(), "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=" + scramModule + ";",
@@ -111,6 +113,7 @@ func TestTokens_ChangesReachZooKeeperModeBrokers(t *testing.T) {
 	o := quick()
 	o.Name = "payments"
 	o.Kafka = []string{fmt.Sprintf("sasl: {mechanism: PLAIN, user: migrator, password: {file: %q}}", secretFile(t, password("migrator")))}
+	o.ControllerProtocol, o.Quorum = "SASL_PLAINTEXT", o.Kafka
 	h.yaml, h.admin = h.c.MigrationsYAML(o), kadm.NewClient(h.client("alice"))
 	op := h.serve()
 	create := func() kadm.DelegationToken {

@@ -29,7 +29,9 @@ func TestSessions_MatchManual(t *testing.T) {
 	program := build(t)
 	// The value is the number of plans to run before the page starts. With -1, no service is
 	// started.
-	for path, plans := range map[string]int{"test/manual/testdata/session.md": -1, "docs/first-hour.md": -1, "docs/migration.md": 0, "docs/decommission.md": 1, "docs/revert.md": 3} {
+	replies := []string{"yes", "yes", "yes", "yes", "payments"}
+	for path, plans := range map[string]int{"test/manual/testdata/session.md": -1, "docs/first-hour.md": -1, "docs/migration.md": 0,
+		"docs/decommission.md": len(replies), "docs/revert.md": 3} {
 		t.Run(path, func(t *testing.T) {
 			t.Parallel()
 			page, err := docgen.ReadPage(root, path)
@@ -41,8 +43,9 @@ func TestSessions_MatchManual(t *testing.T) {
 				writeConfig(t, s.cluster, filepath.Join(s.dir, "migrations.yaml"))
 				s.serve(path)
 			}
-			for range plans {
-				if output, err := s.runInTerminal("migrator advance payments --wait", "yes"); err != nil {
+			for i := range plans {
+				command := "migrator advance payments --wait && migrator migration wait payments --for needs-approval,finished"
+				if output, err := s.runInTerminal(command, replies[i]); err != nil {
 					t.Fatalf("approve a plan: %v\n%s", err, output)
 				}
 			}
@@ -131,7 +134,7 @@ func (s *session) configureCmd(cmd *exec.Cmd) *exec.Cmd {
 }
 
 var (
-	startCommand  = regexp.MustCompile(`^(migrator serve\b|systemctl .*\b(start|restart|enable --now) migrator\b)`)
+	startCommand  = regexp.MustCompile(`^(migrator serve\b|migrator service install\b|systemctl .*\b(start|restart|enable --now) migrator\b)`)
 	zookeeperFlag = regexp.MustCompile(`--zookeeper[= ]\S+`)
 	// The simulated nodes have no sshd, and the test must not connect to the host's sshd.
 	sshFlag = regexp.MustCompile(` --ssh\b([= ][A-Za-z]\S*)?`)

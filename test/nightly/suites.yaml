@@ -171,6 +171,8 @@ suites:
       - TestHosts_SurviveFaults
       - TestHosts_RestoreABrokerThatExits
       - TestInit_DiscoversHostConfig
+      - TestSecured_SCRAMFromThePackageToTheEnd
+      - TestSecured_MutualTLSFromThePackageToTheEnd
 
   - name: layouts
     prepare: sh test/hosts/install.sh && make promtool

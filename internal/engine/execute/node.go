@@ -121,6 +121,7 @@ func (e *Executor) write(ctx context.Context, t Task, n config.Node, node remote
 	if err := e.checkOwnership(ctx, t, n, node); err != nil {
 		return Result{}, err
 	}
+	restrictProperties(ctx, n, node)
 	expect := remote.Expect{Absent: t.Action.Before == "", SHA256: t.Action.Before}
 	inPlace, err := replaceFile(ctx, node, t.Action.Path, data, remote.WriteOptions{Expect: expect, Confirm: t.requireLock})
 	switch {
@@ -208,6 +209,7 @@ func (e *Executor) start(ctx context.Context, t Task, n config.Node, node remote
 	if err := e.setOwnership(ctx, t, n, node); err != nil {
 		return Result{}, err
 	}
+	restrictMetadataLog(ctx, n, node, t.Step.Mode)
 	if err := e.requirePlannedFile(ctx, t, n, node); err != nil {
 		return Result{}, err
 	}

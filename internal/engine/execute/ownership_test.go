@@ -76,6 +76,8 @@ func (m *ownershipHost) chown(argv []string) (remote.Result, error) {
 	return remote.Result{}, connErr
 }
 
+func (m *ownershipHost) Stat(context.Context, string) (remote.Info, error) { return remote.Info{}, nil }
+
 func (m *ownershipHost) WriteFile(_ context.Context, at string, _ []byte, _ remote.WriteOptions) error {
 	m.changes = append(m.changes, "wrote "+at)
 	return nil

@@ -127,7 +127,8 @@ func (b *Builder) requireDynamicConfigs(n config.Node, file facts.File) error {
 	if n.Role != cluster.Broker || file.Mode != cluster.KRaft {
 		return nil
 	}
-	if why := dynamicConfigConflict(file.Content, file.Mode, file.Mode, configgen.EffectiveDynamic(n.ID, all), quorumOf(b.In.Migration)); why != "" {
+	dynamic := configgen.EffectiveDynamic(n.ID, all)
+	if why := dynamicConfigConflict(file.Content, file.Mode, file.Mode, dynamic, b.In.Migration.QuorumConfigs()); why != "" {
 		return fmt.Errorf("with its properties file, %s %s. Set the effective value in the file", n.Name(), why)
 	}
 	return nil

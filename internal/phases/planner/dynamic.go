@@ -95,7 +95,7 @@ func Lossy(s record.State, m config.Migration, snap facts.Snapshot, contents Con
 		return nil
 	}
 	var out []string
-	q, brokers := quorumOf(m), cluster.IDs(m.Inventory().Brokers)
+	q, brokers := m.QuorumConfigs(), cluster.IDs(m.Inventory().Brokers)
 	for _, step := range s.Run.Plan.Steps {
 		if step.Kind != plan.Roll || step.Mode == cluster.ZK || !s.Pending(step) {
 			continue

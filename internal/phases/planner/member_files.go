@@ -74,7 +74,7 @@ func (b *memberBuilder) withDynamicConfigs(file []byte, now, next cluster.Mode) 
 	if next == cluster.KRaft && len(lost) > 0 {
 		file, err = b.renderer(b.peers()).convert(b.node, file, next)
 	}
-	if why := dynamicConfigConflict(file, now, next, dynamic, quorumOf(b.In.Migration)); err == nil && next != cluster.ZK && why != "" {
+	if why := dynamicConfigConflict(file, now, next, dynamic, b.In.Migration.QuorumConfigs()); err == nil && next != cluster.ZK && why != "" {
 		err = fmt.Errorf("the properties file of broker %d %s", b.node.ID, why)
 	}
 	return file, err

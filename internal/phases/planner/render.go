@@ -95,24 +95,10 @@ func (b *Builder) loadCommon() (common, error) {
 	model := modelsFirst(m, b.In.Snapshot)[0].ID
 	file, _ := b.In.Snapshot.Files[model].Get()
 	b.common = &common{firstBroker: file.SHA256, model: model, tuning: b.tuning(), settings: configgen.Settings{
-		Quorum:           quorumOf(m),
+		Quorum:           m.QuorumConfigs(),
 		ZooKeeperConnect: m.ZooKeeper.Connect, KafkaVersion: m.Bridge(), MetadataVersion: ibp, InterBroker: ib, ControllerKeys: m.ControllerKeys(),
 	}}
 	return *b.common, nil
-}
-
-func quorumOf(m config.Migration) configgen.Quorum {
-	return configgen.Quorum{Mode: m.Quorum.Mode, ListenerName: m.Quorum.Listener.Name, ListenerProtocol: m.Quorum.Listener.Protocol,
-		Mechanism: saslMechanism(m.Quorum.SASL), Voters: m.Inventory().Controllers}
-}
-
-// saslMechanism returns the mechanism with which migrator, and therefore every node, authenticates
-// to the controllers.
-func saslMechanism(s *config.SASL) string {
-	if s == nil {
-		return ""
-	}
-	return s.Mechanism
 }
 
 // agreedIBP returns the effective inter.broker.protocol.version, on which all brokers must agree.

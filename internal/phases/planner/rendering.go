@@ -18,7 +18,7 @@ const revision = 4
 // hashes is a stored format: append a new input only if it is set.
 func RenderingOf(m config.Migration) record.Rendering {
 	var text strings.Builder
-	q := quorumOf(m)
+	q := m.QuorumConfigs()
 	fmt.Fprintf(&text, "%q\n", []string{m.ZooKeeper.Connect, m.Kafka.Version, m.Bridge(), string(q.Mode), q.ListenerName, q.ListenerProtocol, q.Mechanism})
 	for _, n := range m.Nodes {
 		fmt.Fprintf(&text, "%d %s %q %d %q %t\n", n.ID, n.Role, n.Host, n.Port, n.LogDirs, n.Contained())
@@ -32,6 +32,7 @@ func RenderingOf(m config.Migration) record.Rendering {
 	if m.FollowsGuide() {
 		text.WriteString(m.Procedure)
 	}
+	text.WriteString(q.ConfigsFrom)
 	return record.Rendering{Revision: revision, Config: Hash([]byte(text.String()))}
 }
 

@@ -26,7 +26,7 @@ func (b *Builder) Edited(n config.Node, edit configgen.Edit) (before, after stri
 	}
 	settings := configgen.Settings{KafkaVersion: m.Kafka.Version}
 	if edit == configgen.FindQuorum {
-		settings.Quorum = quorumOf(m)
+		settings.Quorum = m.QuorumConfigs()
 	}
 	out, err := b.In.Memo.render(rendering{node: n.ID, edit: edit, before: file.SHA256}, n, file.Content, settings)
 	if err != nil {

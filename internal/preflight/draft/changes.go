@@ -64,7 +64,7 @@ func (c Change) Argv() []string {
 		return append([]string{"mkdir", "-p", "-m", "755"}, withParents(c.Path)...)
 	case c.Kind == Directory:
 		return []string{"install", "-d", "-o", c.Owner, c.Path}
-	case c.Kind == Upload && c.Source == path.Base(c.Path), c.Kind == HostCopy && path.IsAbs(c.Source):
+	case c.Kind == Upload && isFileName(c.Source), c.Kind == HostCopy && path.IsAbs(c.Source):
 		return slices.Concat([]string{"install", "-m", fmt.Sprintf("%o", c.Mode())}, owner, []string{c.Source, c.Path})
 	case c.Kind == Symlink && path.IsAbs(c.Source):
 		return []string{"ln", "-sfn", c.Source, c.Path}
@@ -101,3 +101,5 @@ func (list Changes) Instructions(hosts string) string {
 	}
 	return "Copy " + strings.Join(files, ", ") + " to " + hosts + ", which also needs Kafka and its user, and run there as root:\n" + commands
 }
+
+func isFileName(name string) bool { return name == path.Base(name) && !strings.HasPrefix(name, "-") }

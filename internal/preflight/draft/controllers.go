@@ -340,6 +340,7 @@ func controllerDefaults(line func(string, ...any), c Cluster, proposed []placeme
 	} else {
 		line("          value: %s", yamlScalar(dir))
 	}
+	c.writeControllerSecurity(line)
 	writeKeys(line, "      ", controllerCommands, withFormat(found))
 }
 

@@ -33,6 +33,11 @@ type Cluster struct {
 	Pods      *Pods    // nil unless the brokers are a StatefulSet
 	Notes     []string // what a person should know of the discovery
 
+	ClientListener Listener // the one that Bootstrap names; empty if the user gave the addresses
+	SharedName     bool     // zookeeper.connect has one name for all Servers
+	Dir            string   // absolute; where init writes its files
+	SuperUsers     []string // of the controllers, unless init generates their logins
+
 	UsedPorts       []int      // on which any process of the inspected hosts listens
 	ControllerHeap  int64      // bytes that the number of replicas requires; 0 for a small cluster
 	AdaptiveBatches int        // in a rolling restart with roll.batch: adaptive; 0 if unknown
@@ -84,6 +89,7 @@ func YAML(c Cluster) string {
 	line("    zookeeper:")
 	line("      connect: %s", quote(c.Connect))
 	zooKeeperLogin(line, c.ZooKeeper)
+	c.writeRetire(line)
 	line("    kafka:")
 	c.release(line)
 	line("      bootstrap: [%s]", strings.Join(quoted(c.Bootstrap), ", "))
@@ -106,6 +112,7 @@ func YAML(c Cluster) string {
 		c.Quorum.writeControllers(line)
 		return b.String()
 	}
+	c.writeBrokerSecurity(line)
 	c.brokerSoftware(line)
 	controllerDefaults(line, c, seats)
 	c.controllerSoftware(line, seats)
@@ -123,35 +130,20 @@ func quorum(line func(string, ...any), c Cluster) {
 	line("    quorum:")
 	line("      mode: static")
 	line("      # Use a listener name that no broker has. Protocols: PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL.")
-	if c.Pods != nil && c.Pods.Quorum != nil {
-		note := ""
-		if c.UnencryptedQuorum() {
-			note = "  # " + Check + " SASL_SSL needs a certificate with the controllers' names; see kubernetes.md in the manual"
-		}
-		line("      listener: {name: %s, protocol: SASL_PLAINTEXT, port: %d}%s", name, port, note)
+	switch {
+	case c.Pods == nil:
+		c.writeListener(line)
+	case c.Pods.Quorum == nil:
+		line("      listener: {name: %s, protocol: PLAINTEXT, port: %d}", name, port)
+	default:
+		line("      listener: {name: %s, protocol: SASL_PLAINTEXT, port: %d}", name, port)
 		line("      sasl: %s", sasl(c.Pods.Quorum.SASL))
-		return
 	}
-	note := ""
-	if c.secured() {
-		note = "  # " + Check + " no broker uses PLAINTEXT; see the manual for TLS and SASL on controllers"
-	}
-	line("      listener: {name: %s, protocol: PLAINTEXT, port: %d}%s", name, port, note)
 }
 
 // secured reports whether every listener of the brokers requires TLS or SASL.
 func (c Cluster) secured() bool {
 	return c.anyListener(func(l Listener) bool { return l.Protocol != "" }) && !c.anyListener(func(l Listener) bool { return l.Protocol == "PLAINTEXT" })
-}
-
-// WeakerQuorum reports whether the draft proposes a PLAINTEXT controller listener for secured brokers.
-func (c Cluster) WeakerQuorum() bool {
-	return c.Quorum == nil && c.secured() && (c.Pods == nil || c.Pods.Quorum == nil)
-}
-
-// UnencryptedQuorum reports whether the draft proposes SASL without TLS for the controllers of brokers that use TLS.
-func (c Cluster) UnencryptedQuorum() bool {
-	return c.Pods != nil && c.Pods.Quorum != nil && c.Kafka.TLS != nil
 }
 
 // FreeListener is a listener for controllers that collides with no broker's,

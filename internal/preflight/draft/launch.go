@@ -139,6 +139,8 @@ func (l *launch) adapt(option string) (adapted string, keep bool) {
 	case strings.ContainsAny(option, " \t\r\n"):
 		l.notes = append(l.notes, "the broker's option "+name+" was omitted, because its value contains spaces")
 		return "", false
+	case value == l.node.Credentials.JAASFile && l.node.copiesJAAS():
+		return name + "=" + l.node.jaasFile(), true
 	case output != nil:
 		return output[1] + ownOutput(dirOf(l.node.Logs), output[1], output[2]) + output[3], true
 	}

@@ -28,6 +28,7 @@ type Node struct {
 	Starter          string   // Kafka's own start script
 	Variables        []string // NAME=VALUE pairs that the script needs to reproduce the process; they can contain secrets
 	Process          Process
+	Credentials      Credentials
 	InitScript       string // a SysV script that finds the broker by the name of Kafka's main class
 	Systemd          bool   // the host runs systemd, and init has root access to it
 	Unit             Unit
@@ -56,6 +57,9 @@ type Container struct {
 type Place struct {
 	Unit Unit   // an existing controller unit on the host
 	Why  string // why the host could not be inspected
+
+	ZooKeeper string // the unit of its ZooKeeper server
+	Access    config.Access
 }
 
 // entry is one key of a node in migrations.yaml.

@@ -2,6 +2,7 @@ package draft
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -46,6 +47,9 @@ func ControllerSetup(c Cluster) Setup {
 		if link != "" {
 			s.add(Change{Kind: Symlink, Controller: only, Path: withID(link, id), Source: typicalNode(c.Brokers).targets()[0].dir})
 		}
+		if n.copiesJAAS() {
+			s.addJAAS(n, c.security().jaasFor(proposed[i].host), id)
+		}
 		if n.Unit.Name != "" {
 			s.addUnit(l, id, only)
 		}
@@ -76,12 +80,25 @@ func (s *Setup) addUnit(l launch, id, only int32) {
 	s.install(Change{Controller: only, Path: withID(UnitFile(n.Unit.Name), id)}, withID(l.unit(), id), "a systemd unit for a controller. Review its heap size, and any lines marked CHECK")
 }
 
+// addJAAS gives a controller the brokers' logins to each other and to ZooKeeper.
+func (s *Setup) addJAAS(n Node, text string, id int32) {
+	c := Change{Path: n.jaasFile(), Owner: cmp.Or(n.User, "root"), Private: true}
+	if text != n.Credentials.JAAS { // it has the principal of one host
+		c.Controller, c.Source = id, fmt.Sprintf("controller-%d-jaas.conf", id)
+	}
+	s.install(c, text, "the controllers' JAAS file, which may contain secrets. Delete this copy after you install it")
+}
+
+func (n Node) copiesJAAS() bool { return n.Credentials.JAAS != "" && n.Unit.Name != "" }
+
+func (n Node) jaasFile() string { return path.Join(path.Dir(n.Properties), "controller-jaas.conf") }
+
 func withID(text string, id int32) string {
 	return strings.ReplaceAll(text, "{id}", strconv.Itoa(int(id)))
 }
 
 func (s *Setup) install(c Change, text, purpose string) {
-	c.Kind, c.Source = Upload, path.Base(c.Path)
+	c.Kind, c.Source = Upload, cmp.Or(c.Source, path.Base(c.Path))
 	if s.add(c) {
 		s.Files = append(s.Files, File{c.Source, text, purpose})
 	}

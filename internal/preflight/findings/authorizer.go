@@ -133,16 +133,16 @@ func checkNoSuperUsers(l *look) {
 		if !stockAuthorizer(f) {
 			continue
 		}
-		l.mustBeSuper(f, f.value("super.users"), f.at("super.users"))
+		l.mustBeSuper(f, f.value("super.users"), f.at("super.users"),
+			"Add the principals of all brokers and all controllers to super.users on every node, separated by semicolons.")
 	}
 	first := l.firstBroker() // reads every file: once for all nodes
 	for _, n := range l.controllerNodes() {
 		if v, ok := setting(n, "super.users"); ok && first.authorizer() != "" {
-			l.mustBeSuper(first, v, n.Name()+" settings in migrations.yaml")
+			l.mustBeSuper(first, v, n.Name()+" settings in migrations.yaml", l.superUsersRemedy(n))
 		}
 	}
 	l.anonymousNodesMustBeSuper(first)
-	l.callersMustBeSuper()
 	byName := l.byCertificates()
 	l.items = append(l.items, byName.items...)
 	if byName.unseen || len(byName.gaps) > 0 {
@@ -170,40 +170,11 @@ func (l *look) anonymousNodesMustBeSuper(first propertiesFile) {
 	}
 }
 
-// callersMustBeSuper: whoever calls the controllers by a login that
-// migrations.yaml gives it must be one of their super users.
-func (l *look) callersMustBeSuper() {
-	first := l.firstBroker()
-	if first.authorizer() == "" || !strings.HasPrefix(l.s.Migration.Quorum.Listener.Protocol, "SASL_") {
-		return
-	}
-	prefix := "listener.name." + strings.ToLower(l.s.Migration.Quorum.Listener.Name) + "."
-	for _, controller := range l.controllerNodes() {
-		users := l.superUsersOf(controller, first)
-		if strings.Contains(users, "${") {
-			continue
-		}
-		for _, n := range l.s.Migration.Nodes {
-			for _, s := range n.Settings {
-				if !strings.HasPrefix(s.Key, prefix) || !strings.HasSuffix(s.Key, "sasl.jaas.config") {
-					continue
-				}
-				jaas, _ := s.Text() // without it there is no plan, which says why
-				if user := userOf(jaas); user != "" && !slices.Contains(principals(users), "User:"+user) {
-					l.found(controller.Name()+" settings in migrations.yaml", n.Name()+" authenticates to the controllers as User:"+user+", which is not in super.users",
-						"Add it to super.users on every controller and every broker.")
-				}
-			}
-		}
-	}
-}
-
-func (l *look) mustBeSuper(f propertiesFile, users, where string) {
+func (l *look) mustBeSuper(f propertiesFile, users, where, fix string) {
 	if strings.Contains(users, "${") {
 		return
 	}
 	list := principals(users)
-	const fix = "Add the principals of all brokers and all controllers to super.users on every node, separated by semicolons."
 	if len(list) == 0 {
 		l.found(where, "an authorizer is set, but super.users is not", fix)
 		return

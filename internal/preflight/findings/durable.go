@@ -14,6 +14,7 @@ import (
 type Storage struct {
 	Resolved   string // its path without symlinks
 	FileSystem string // as stat -f names it
+	Shared     bool   // it is formatted, and others than its owner can enter it
 }
 
 // MustBeDurable returns the log directories of a controller that must survive a reboot. A pod has
@@ -45,4 +46,18 @@ func checkTemporaryMetadata(l *look) {
 
 func durableRemedy(migration string) string {
 	return "Set the controllers' log_dirs, and log.dirs in their `settings`, to a directory on a persistent disk. If the plan initial has run, run " + cmdline.For(migration, "migrator revert --to initial").Code() + " first."
+}
+
+var sharedMetadata = row{Row{Code: "MIG477", Severity: Warn, Title: "Other users can read a controller's log directory.",
+	Why: "The metadata log contains SCRAM credentials and passwords in plain text.", Reference: "KIP-866"}, checkSharedMetadata}
+
+func checkSharedMetadata(l *look) {
+	for _, n := range l.controllerNodes() {
+		for _, dir := range MustBeDurable(n) {
+			if storage, _ := l.s.Machines[n.ID].Storage[dir].Get(); storage.Shared {
+				fix := "Make Kafka's user its owner, and run " + cmdline.New("chmod 700 -- %v", dir).Code() + "."
+				l.about(n).found(n.Name()+" "+dir, "its group or all users have access", fix)
+			}
+		}
+	}
 }

@@ -2,7 +2,6 @@ package findings
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"migrator/internal/base/lists"
@@ -81,14 +80,15 @@ func readable(f facts.Fact[facts.File], role cluster.Role) (file facts.File, doc
 }
 
 var openFiles = row{Row{Code: "MIG368", Severity: Warn, Title: "A properties file that will contain passwords is world-readable.",
-	Why: "migrator writes the `settings` from migrations.yaml into the file and keeps its permissions.", Reference: "Kafka 3.9 documentation, encryption with SSL: restrict access via file system permissions"}, checkOpenFiles}
+	Why: "migrator writes the `settings` from migrations.yaml into the file, and may lack the privileges to restrict it.", Reference: "Kafka 3.9 documentation, encryption with SSL: restrict access via file system permissions"}, checkOpenFiles}
 
 // checkOpenFiles: a file that is replaced keeps its mode; a new one is closed to others.
 func checkOpenFiles(l *look) {
 	for _, n := range l.s.Migration.Nodes {
-		i := slices.IndexFunc(n.Settings, func(s config.Setting) bool { return configgen.Secret(s.Key) })
-		if open, _ := l.s.Machines[n.ID].ReadByAll.Get(); open && i >= 0 {
-			l.about(n).found(n.Name()+" "+n.Properties, "the file is world-readable and will contain "+n.Settings[i].Key, "Remove the permission on the node (chmod o-r), and make sure that the Kafka user can still read the file.")
+		key, hasSecret := n.SecretSetting()
+		writesAsRoot := n.Role == cluster.Broker && len(n.Access.SSH.Become) > 0 // the write then restricts the file
+		if open, _ := l.s.Machines[n.ID].ReadByAll.Get(); open && hasSecret && !writesAsRoot {
+			l.about(n).found(n.Name()+" "+n.Properties, "the file is world-readable and will contain "+key, l.remedy("MIG368"))
 		}
 	}
 }

@@ -15,10 +15,11 @@ import (
 type future struct {
 	carried map[string]string
 	docs    map[int32]*configgen.Document
+	quorum  configgen.Quorum
 }
 
 func (l *look) future() future {
-	out := future{carried: map[string]string{}, docs: map[int32]*configgen.Document{}}
+	out := future{carried: map[string]string{}, docs: map[int32]*configgen.Document{}, quorum: l.s.Migration.QuorumConfigs()}
 	for _, n := range l.s.Migration.Nodes {
 		if _, doc, _ := readable(l.s.Snapshot.Files[n.ID], n.Role); doc != nil {
 			out.docs[n.ID] = doc
@@ -32,6 +33,12 @@ func (l *look) future() future {
 
 // value of a key; said is false where nothing sets it. Secrets among them.
 func (f future) value(n config.Node, key string) (value string, said bool) {
+	for _, s := range slices.Backward(n.SettingsIn(cluster.KRaft)) {
+		if s.Key == key {
+			text, _ := s.Text() // without it there is no plan, which says why
+			return strings.TrimSpace(text), true
+		}
+	}
 	if v, ok := setting(n, key); ok {
 		return v, true
 	}
@@ -42,6 +49,9 @@ func (f future) value(n config.Node, key string) (value string, said bool) {
 		if v, ok := doc.Value(key); ok {
 			return strings.TrimSpace(v), true
 		}
+	}
+	if source, copied := f.quorum.SourceOf(key); copied && source != key {
+		return f.value(n, source)
 	}
 	v, ok := f.carried[key]
 	return v, ok && n.Role == cluster.Controller

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
@@ -21,6 +22,9 @@ type look struct {
 
 	lostIDs       []facts.TopicIDs
 	breaksRestart bool
+	root          bool // what was found keeps other checks from reading the cluster
+	grants        Grants
+	granted       map[cluster.ACL]bool // the same ACLs
 }
 
 // found notes one place. seen must hold no secret; fix says what to do there.
@@ -95,7 +99,7 @@ func (l *look) znode(path string) (z Znode, present, ok bool) {
 }
 
 func (l *look) finding(r Row) Finding {
-	r.BreaksRestart = r.BreaksRestart || l.breaksRestart
+	r.BreaksRestart, r.Root = r.BreaksRestart || l.breaksRestart, r.Root || l.root
 	out := Finding{Row: r, Verdict: Clear, Items: l.items, Missing: l.gaps, Behind: l.cause, LostTopicIDs: l.lostIDs}
 	slices.SortStableFunc(out.Items, func(a, b Item) int { return cmp.Compare(a.Where, b.Where) })
 	if len(l.items)+len(l.gaps) > 0 {

@@ -2,7 +2,6 @@ package findings
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -131,12 +130,7 @@ func checkNoSuperUserOfControllers(l *look) {
 	for _, n := range l.controllerNodes() {
 		users := l.superUsersOf(n, f)
 		if !strings.Contains(users, "${") && !slices.Contains(principals(users), us) {
-			all, complete := l.withNodes(append(principals(users), us), n)
-			fix := fmt.Sprintf("Add this to the controllers' `settings`: {key: super.users, value: %q}. The brokers do not need it.", strings.Join(all, ";"))
-			if !complete {
-				fix += " Not every node's principal could be determined, so check that the list has all brokers and controllers."
-			}
-			l.found(n.Name()+" settings in migrations.yaml", us+" is not in super.users", fix)
+			l.found(n.Name()+" settings in migrations.yaml", us+" is not in super.users", l.superUsersRemedy(n))
 		}
 	}
 }
@@ -194,14 +188,17 @@ func checkNoLogin(l *look) {
 	in := func(key string) bool {
 		return strings.HasPrefix(key, prefix) && strings.HasSuffix(key, "sasl.jaas.config")
 	}
-	mechanism := "MECHANISM"
+	mechanism, future := "MECHANISM", l.future()
 	if q.SASL != nil {
 		mechanism = strings.ToLower(q.SASL.Mechanism)
 	}
 	for _, n := range l.s.Migration.Nodes {
 		_, doc, _ := readable(l.s.Snapshot.Files[n.ID], n.Role)
 		_, inJAAS := l.jaasLogin(n, serverSections(q.Listener.Name)...)
-		if inJAAS || slices.ContainsFunc(n.Settings, func(s config.Setting) bool { return in(s.Key) }) || doc != nil && slices.ContainsFunc(doc.Keys(), in) {
+		_, copied := future.value(n, prefix+mechanism+".sasl.jaas.config")
+		inSettings := slices.ContainsFunc(n.Settings, func(s config.Setting) bool { return in(s.Key) })
+		inFile := copied || doc != nil && slices.ContainsFunc(doc.Keys(), in)
+		if inJAAS || inSettings || inFile {
 			continue
 		}
 		l.about(n).found(n.Name()+" settings in migrations.yaml", "no "+prefix+mechanism+".sasl.jaas.config",

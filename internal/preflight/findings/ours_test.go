@@ -62,9 +62,9 @@ func TestWhatMigratorMayDo(t *testing.T) {
 	judgeAll(t, []seen{
 		{"all of its rights", protected(nil), "MIG337", Clear, ""},
 		{"no authorizer", healthy(), "MIG337", Clear, ""},
-		{"none at all", protectedBy(nil, nil), "MIG337", Found, "kafka-acls.sh"},
-		{"the command names the user, the operation and the resource", protectedBy(nil, nil), "MIG337", Found,
-			"--add --allow-principal 'User:CN=migrator,O=Lab' --operation Alter --cluster"},
+		{"none at all", protectedBy(nil, nil), "MIG337", Found, "migrator grant"},
+		{"it names the user and the operation", protectedBy(nil, nil), "MIG337", Found,
+			"User:CN=migrator,O=Lab is not allowed to Alter"},
 		{"another user's rules are not its", protected(sasl), "MIG337", Found, "User:ops is not allowed to"},
 		{"a rule for everybody", protectedBy(map[string]string{"/kafka-acl/Cluster/kafka-cluster": rulesOf("User:*", "All"), "/kafka-acl/Topic/*": rulesOf("User:*", "All")}, nil), "MIG337", Clear, ""},
 		{"a denial wins", protectedBy(map[string]string{"/kafka-acl/Cluster/kafka-cluster": rulesOf("User:*", "All"),

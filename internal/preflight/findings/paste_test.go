@@ -26,9 +26,6 @@ func TestRemedies_AreSafeToPaste(t *testing.T) {
 		{"deletion marker", "MIG226", "zookeeper-shell.sh", func(v string) Survey {
 			return withZnodes(map[string]*string{"/admin/delete_topics/" + v: nil})
 		}},
-		{"principal", "MIG337", "kafka-acls.sh", func(v string) Survey {
-			return protected(func(s *Survey) { s.Migration.Kafka.SASL = &config.SASL{Mechanism: "PLAIN", User: v} })
-		}},
 		{"topic config", "MIG244", "kafka-configs.sh", func(v string) Survey {
 			znodes := withTopic(v, `{"version":3,"topic_id":"`+otherID+`","partitions":{"0":[1,2]}}`)
 			znodes["/config/topics/"+v] = settings(`"retention.ms":" 1"`)
@@ -39,11 +36,6 @@ func TestRemedies_AreSafeToPaste(t *testing.T) {
 			pastetest.Check(t, c.start, func(v string) string { return firstFix(t, c.survey(v), c.code) })
 		})
 	}
-	t.Run("topic ACL", func(t *testing.T) {
-		pastetest.Check(t, "kafka-acls.sh", func(v string) string {
-			return grantOnTopics("User:ops", right{kind: "Topic", operation: "Describe"}, []string{v})
-		})
-	})
 	t.Run("unit", func(t *testing.T) {
 		pastetest.Check(t, "systemctl", func(v string) string {
 			return formatManagerCommand(config.Manager{Program: []string{"systemctl"}}, "enable", v)

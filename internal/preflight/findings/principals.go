@@ -33,7 +33,7 @@ func (l *look) byCertificates() superUsers {
 	}
 	s := superUsers{l: l, f: l.future()}
 	for _, n := range l.controllerNodes() {
-		if l.s.Migration.Quorum.Listener.Protocol == "SSL" || l.quorumMechanism() == config.GSSAPI {
+		if l.s.Migration.Quorum.Listener.Protocol == "SSL" || slices.Contains([]string{config.GSSAPI, "PLAIN"}, l.quorumMechanism()) {
 			s.onController(n, first)
 		}
 	}
@@ -81,12 +81,14 @@ func (s *superUsers) onController(c config.Node, first propertiesFile) {
 		}
 		return
 	}
+	fix := ""
 	for _, caller := range s.l.s.Migration.Nodes {
 		principal, ok := s.onQuorum(caller, c)
 		if ok && !slices.Contains(principals(users), principal) {
-			s.l.concerns(caller)
-			s.found(where, fmt.Sprintf("%s connects to the controllers as %s, and %s", caller.Name(), principal, nearest(principal, users)),
-				"Put "+principal+" into super.users on every controller, exactly as shown and separated by semicolons.")
+			if s.l.concerns(caller); fix == "" {
+				fix = s.l.superUsersRemedy(c)
+			}
+			s.found(where, fmt.Sprintf("%s connects to the controllers as %s, and %s", caller.Name(), principal, nearest(principal, users)), fix)
 		}
 	}
 }
@@ -116,23 +118,6 @@ func (s *superUsers) onQuorum(caller, controller config.Node) (string, bool) {
 	return "User:" + user, true
 }
 
-// withNodes adds the principals of all nodes to a controller's super users. complete is false if
-// one of them is unknown.
-func (l *look) withNodes(users []string, controller config.Node) (all []string, complete bool) {
-	s, q := superUsers{l: &look{s: l.s}, f: l.future()}, l.s.Migration.Quorum.Listener
-	if l.quorumMechanism() == "" && (q.Protocol != "SSL" || !s.f.asksForCertificates(controller, q.Name)) {
-		return users, true // the nodes are anonymous, which MIG325 reports
-	}
-	complete = true
-	for _, caller := range l.s.Migration.Nodes {
-		principal, ok := s.onQuorum(caller, controller)
-		if complete = complete && ok; ok && !slices.Contains(users, principal) {
-			users = append(users, principal)
-		}
-	}
-	return users, complete
-}
-
 // onBroker judges the controllers' calls to a broker in ZooKeeper mode, by their
 // logins or their certificates.
 func (s *superUsers) onBroker(f propertiesFile, listener string, login bool, rules stored) {
@@ -155,7 +140,7 @@ func (s *superUsers) onBroker(f propertiesFile, listener string, login bool, rul
 		if ok && !slices.Contains(principals(users), principal) && !rules.allow(principal, action, f.allowsWithoutACL()) {
 			s.l.concerns(caller)
 			s.found(f.at("super.users"), fmt.Sprintf(says+", no ACL grants it ClusterAction, and %s", caller.Name(), principal, nearest(principal, users)),
-				s.l.grantRemedy(rules, principal, action))
+				s.l.grant(rules, principal, action))
 		}
 	}
 }

@@ -28,6 +28,9 @@ func remedies(migration string) map[string]string {
 		checkManually    = "Make sure that migrator can reach the node, or check manually and waive this finding."
 	)
 	return map[string]string{
+		"MIG477": "Make Kafka's user the owner of the directory, and set its mode to 700.",
+		"MIG476": "Run " + cmdline.New("migrator init").Code() + " with --ssh in an empty directory, which derives a secured listener, or see secured.md in the manual. " +
+			"If only the nodes can reach that port, you can override the gate preflight-availability instead.",
 		"MIG200": "Give migrator read access to the znodes. With zookeeper.set.acl, it needs the brokers' ZooKeeper credentials.",
 		"MIG201": "Make sure that no controller from an earlier attempt is running, then delete the znode: " + deleteZnodeCommand + "/migration",
 		"MIG202": "Make sure that no controller from an earlier attempt is running, then delete the znode: " + deleteZnodeCommand + "/migration",
@@ -139,7 +142,7 @@ func remedies(migration string) map[string]string {
 		"MIG334": "Create the file on the host, and make it readable for the controller. A keystore needs a key and a certificate for that host, not a copy of a broker's.",
 		"MIG335": "Add the credentials to the node's `settings`. If a JAAS file provides them, waive this finding.",
 		"MIG336": "Add migrator's principal to super.users in the controllers' `settings`.",
-		"MIG337": "Run only the kafka-acls.sh commands that preflight prints. A broader ACL can deny other clients.",
+		"MIG337": "Run " + cmdline.For(migration, "migrator grant").Code() + ". A broader ACL than it adds can deny other clients.",
 		"MIG338": "Make migrator's principal a super user on the controllers, and grant it the broker permissions in docs/secured.md. With allow.everyone.if.no.acl.found=true, make it a super user on the brokers instead, because a new ACL can deny other clients.",
 		"MIG339": "Configure a common TLS version and cipher suite on both sides.",
 		"MIG340": "Give the controllers the brokers' ZooKeeper identity: the same principal or user in the Client section, or a zookeeper.ssl.keystore.location with the same subject. With kerberos.removeHostFromPrincipal=true, the principal's host may differ. Do not just extend the ACLs, because each node's new znodes would exclude the others. If ZooKeeper maps both to one name, or the controllers are its super user, override this finding.",

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/cmdline"
-	"migrator/internal/config"
 	"migrator/internal/phases/gates"
 	"migrator/internal/preflight/privileges"
 )
@@ -17,17 +15,6 @@ type right struct {
 	kind, name string // of the resource
 	operation  string
 	what       string // what fails without it
-}
-
-// rights are all that it needs of brokers. Of controllers it needs more, which
-// no ACL can give before the copy (MIG336).
-func rights(m config.Migration) (out []right) {
-	for _, a := range privileges.ACLs(m.Canary.Topic, m.Gates.CriticalGroups...) {
-		if a.RequiredBy(m) {
-			out = append(out, right{a.Resource, a.Name, a.Operation, "needed to " + a.Purpose})
-		}
-	}
-	return out
 }
 
 var missingRights = row{Row{Code: "MIG337", Severity: Block, Kind: gates.Availability, UntilFinalized: true, Title: "migrator is missing a Kafka permission.",
@@ -44,18 +31,36 @@ func checkMissingRights(l *look) {
 		l.unsure("migrator's principal is not known until it can connect", mismatch)
 		return
 	}
+	m := l.s.Migration
+	l.findMissingACLs(slices.DeleteFunc(privileges.ACLs(m.Canary.Topic, m.Gates.CriticalGroups...), func(a privileges.ACL) bool {
+		return !a.RequiredBy(m)
+	}))
+}
+
+func (l *look) findMissingACLs(needed []privileges.ACL) {
+	f := l.firstBroker()
 	us, why := l.us(f)
-	if _, ok := l.tree(); !ok || why != "" || slices.Contains(principals(f.value("super.users")), us) {
+	exempt := !stockAuthorizer(f) || slices.Contains(principals(f.value("super.users")), us)
+	if _, ok := l.tree(); !ok || why != "" || exempt {
 		return
 	}
 	rules := l.storedRules()
 	open := f.allowsWithoutACL()
-	for _, r := range rights(l.s.Migration) {
+	for _, a := range needed {
+		r := right{a.Resource, a.Name, a.Operation, "needed to " + a.Purpose}
 		where := fmt.Sprintf("%s %s", strings.ToLower(r.kind), r.name)
-		if !rules.allow(us, r, open) && !rules.allowSomeGroups(us, r) {
-			l.found(where, fmt.Sprintf("%s is not allowed to %s (%s)", us, r.operation, r.what), l.grantRemedy(rules, us, r))
-		} else if closed := l.closedTopics(rules, us, r, open); len(closed) > 0 {
-			l.found(where, fmt.Sprintf("%s is not allowed to %s %s, which have their own ACLs (%s)", us, r.operation, some(closed), r.what), grantOnTopics(us, r, closed))
+		narrower := a.Need != privileges.Optional && rules.allowSomeGroups(us, r)
+		if !rules.allow(us, r, open) && !narrower {
+			l.found(where, fmt.Sprintf("%s is not allowed to %s (%s)", us, r.operation, r.what), l.grant(rules, us, r))
+			l.root = l.root || a.Need == privileges.Used
+			continue
+		}
+		if closed := l.closedTopics(rules, us, r, open); len(closed) > 0 {
+			seen := fmt.Sprintf("%s is not allowed to %s %s, which have their own ACLs (%s)", us, r.operation, some(closed), r.what)
+			l.found(where, seen, l.grantCommand()+" Then remove any ACL that denies migrator.")
+		}
+		if r.name == "*" && open {
+			l.grantWhereClosed(rules, us, r)
 		}
 	}
 }
@@ -80,15 +85,6 @@ func (s stored) allowSomeGroups(principal string, r right) bool {
 
 func (f propertiesFile) allowsWithoutACL() bool {
 	return strings.EqualFold(f.value("allow.everyone.if.no.acl.found"), "true")
-}
-
-// grantRemedy suggests an ACL unless it would be the first on a resource that some broker leaves open.
-func (l *look) grantRemedy(rules stored, principal string, r right) string {
-	quiet := look{s: l.s} // other findings report unreadable files
-	if rules.allow(principal, r, true) && slices.ContainsFunc(quiet.brokerFiles(), propertiesFile.allowsWithoutACL) {
-		return "Put " + principal + " into super.users on every broker. Do not add an ACL: some brokers have allow.everyone.if.no.acl.found=true, and would then deny their other clients."
-	}
-	return "Run " + r.command(principal, r.name)
 }
 
 // closedTopics are those that a right on every topic does not reach: a rule
@@ -119,36 +115,6 @@ func (s stored) special(topic string) bool {
 		}
 	}
 	return false
-}
-
-// command is what gives the right.
-func (r right) command(us string, topics ...string) string {
-	command := cmdline.New("kafka-acls.sh --bootstrap-server HOST:PORT --command-config ADMIN.properties --add --allow-principal '%v' --operation %v", us, r.operation)
-	switch prefix, isPrefix := strings.CutSuffix(r.name, "*"); {
-	case r.kind == privileges.Cluster:
-		return command.With("--cluster").String()
-	case r.kind == privileges.Group && isPrefix && prefix != "":
-		return command.With("--group '%v' --resource-pattern-type prefixed", prefix).String()
-	case r.kind == privileges.Group:
-		return command.With("--group '%v'", r.name).String()
-	}
-	for _, topic := range topics {
-		command = command.With("--topic '%v'", topic)
-	}
-	return command.String()
-}
-
-const maxTopicsPerCommand = 100
-
-// grantOnTopics names only topics that already have ACLs. With allow.everyone.if.no.acl.found, the
-// first ACL that matches a topic denies everyone else.
-func grantOnTopics(us string, r right, topics []string) string {
-	fix := "Do not add an ACL for all topics, because it would deny other clients the topics that are open without ACLs. "
-	if len(topics) > maxTopicsPerCommand {
-		fix += fmt.Sprintf("This command has %d of %d topics: run preflight again for the next ones, or add the principal to the brokers' super.users. ", maxTopicsPerCommand, len(topics))
-		topics = topics[:maxTopicsPerCommand]
-	}
-	return fix + "Remove any ACLs that deny migrator only after you have run " + r.command(us, topics...)
 }
 
 // stored is the rules by resource: "Topic:literal:orders".

@@ -1,7 +1,7 @@
 package findings
 
 import (
-	"strings"
+	"slices"
 	"testing"
 
 	"migrator/internal/config"
@@ -12,20 +12,33 @@ func TestRights_AnOpenClusterGetsACLsOnlyWhereItHasSome(t *testing.T) {
 	s := protectedBy(map[string]string{"/kafka-acl-extended/prefixed/Topic/ord": rulesOf("User:alice", "All")}, nil)
 	file, _ := s.Snapshot.Files[1].Get()
 	s = withFile(s, 1, "="+string(file.Content)+"allow.everyone.if.no.acl.found=true\n")
-	l := &look{s: &s}
-	if checkMissingRights(l); len(l.items) != 2 {
-		t.Fatalf("want Describe and DescribeConfigs, got %+v", l.items)
+	grants, err := MissingGrants(s)
+	acl := cluster.ACL{Principal: migratorName, Resource: "Topic", Name: "ord", Prefixed: true}
+	describe, configs := acl, acl
+	describe.Operation, configs.Operation = "Describe", "DescribeConfigs"
+	if err != nil || !slices.Equal(grants.ACLs, []cluster.ACL{describe, configs}) {
+		t.Errorf("%+v, %v", grants, err)
 	}
-	for _, item := range l.items {
-		if _, topics, _ := strings.Cut(item.Fix, "--topic "); topics != "'orders'" {
-			t.Errorf("the remedy is %s", item.Fix)
-		}
+}
+
+func TestGrants_IncludeGroupsAndNeverOpenTheClusterToAnonymousClients(t *testing.T) {
+	s := protectedBy(nil, nil)
+	groups := cluster.ACL{Principal: migratorName, Operation: "Describe", Resource: "Group", Name: "*"}
+	if grants, err := MissingGrants(s); err != nil || !slices.Contains(grants.ACLs, groups) || len(grants.Manual) > 0 {
+		t.Errorf("%+v, %v", grants, err)
+	}
+	if root := RootCause(Judge(s, nil)); root != "MIG337" {
+		t.Errorf("the root cause is %q", root)
+	}
+	s.Migration.Kafka.TLS = nil
+	if grants, err := MissingGrants(s); err != nil || len(grants.ACLs) > 0 || len(grants.Manual) != 1 {
+		t.Errorf("without a certificate: %+v, %v", grants, err)
 	}
 }
 
 func TestRights_OneOpenBrokerRulesOutAFirstACL(t *testing.T) {
 	s := protectedBy(nil, nil)
-	judgeAll(t, []seen{{"no broker is open", s, "MIG337", Found, "--cluster"}})
+	judgeAll(t, []seen{{"no broker is open", s, "MIG337", Found, "migrator grant"}})
 	file, _ := s.Snapshot.Files[2].Get()
 	s = withFile(s, 2, "="+string(file.Content)+"allow.everyone.if.no.acl.found=true\n")
 	judgeAll(t, []seen{{"broker 2 is open", s, "MIG337", Found, "Do not add an ACL"}})
@@ -40,12 +53,12 @@ func TestRights_DependOnTheMigration(t *testing.T) {
 			func(s *Survey) { s.Migration.Gates.CriticalGroups = []string{group} })
 	}
 	judgeAll(t, []seen{
-		{"Kafka 2.7", from("2.7.2"), "MIG337", Found, "--operation IdempotentWrite --cluster"},
+		{"Kafka 2.7", from("2.7.2"), "MIG337", Found, "allowed to IdempotentWrite"},
 		{"Kafka 2.8", from("2.8.0"), "MIG337", Clear, ""},
-		{"an upgrade to 4.x", toKafka4, "MIG337", Found, "--operation AlterConfigs --cluster"},
-		{"a hidden group", critical("billing", "/kafka-acl/Group/billing2"), "MIG337", Found, "--operation Describe --group 'billing'"},
+		{"an upgrade to 4.x", toKafka4, "MIG337", Found, "allowed to AlterConfigs"},
+		{"a hidden group", critical("billing", "/kafka-acl/Group/billing2"), "MIG337", Found, "group billing"},
 		{"all groups", critical("billing", "/kafka-acl/Group/*"), "MIG337", Clear, ""},
-		{"a hidden prefix", critical("bill*", "/kafka-acl/Group/other"), "MIG337", Found, "--group 'bill' --resource-pattern-type prefixed"},
+		{"a hidden prefix", critical("bill*", "/kafka-acl/Group/other"), "MIG337", Found, "group bill*"},
 		{"a shorter prefix", critical("bill*", "/kafka-acl-extended/prefixed/Group/b"), "MIG337", Clear, ""},
 		{"a group with the prefix", critical("bill*", "/kafka-acl/Group/billing"), "MIG337", Clear, ""},
 	})

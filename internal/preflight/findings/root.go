@@ -18,6 +18,10 @@ func checkUnqueriedBrokers(l *look) {
 	if l.s.Snapshot.Metadata.Known() {
 		return
 	}
+	if l.lacksSCRAMUser() {
+		l.found("kafka.sasl in migrations.yaml", "the SCRAM user "+l.s.Migration.Kafka.SASL.User+" does not exist", l.grantCommand())
+		return
+	}
 	need(l, "the brokers' metadata", l.s.Snapshot.Metadata, cmp.Or(l.protocolMismatch(), Remedy("MIG210")))
 }
 

@@ -48,7 +48,10 @@ func TestWhoIsASuperUser(t *testing.T) {
 	plain := "listeners=SASL_PLAINTEXT://:9092\nsecurity.inter.broker.protocol=SASL_PLAINTEXT\nsasl.mechanism.inter.broker.protocol=PLAIN\n" +
 		"listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username=\"kafka\" password=\"x\";\n"
 	sasl := func(users string) Survey {
-		return listenerProtocol(everyFile(healthy(), acl+plain+"super.users="+users+"\n"), "SASL_PLAINTEXT")
+		const key, login = "listener.name.controller.plain.sasl.jaas.config", `x required username="kafka" password="p";`
+		s := listenerProtocol(everyFile(healthy(), acl+plain+key+"="+login+"\nsuper.users="+users+"\n"), "SASL_PLAINTEXT")
+		s.Migration.Quorum.SASL = &config.SASL{Mechanism: "PLAIN", User: "kafka"}
+		return controllerSetting(s, key, login)
 	}
 	judgeAll(t, []seen{
 		{"no authorizer", healthy(), "MIG325", Clear, ""},

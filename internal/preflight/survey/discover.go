@@ -28,7 +28,8 @@ func Discover(ctx context.Context, z config.ZooKeeper, k config.Kafka) (draft.Cl
 		return c, err
 	}
 	defer zk.Close()
-	c.Servers = ensemble(z.Connect)
+	c.Servers = ensemble(ctx, z.Connect)
+	c.SharedName = len(c.Servers) > 1 && !strings.Contains(z.Connect, ",")
 	if c.ID, err = zk.ClusterID(ctx); err != nil {
 		return c, err
 	}
@@ -49,7 +50,7 @@ func Discover(ctx context.Context, z config.ZooKeeper, k config.Kafka) (draft.Cl
 	}
 	topics, topicsErr := zk.Topics(ctx, nil)
 	if len(c.Bootstrap) == 0 {
-		c.Bootstrap = bootstrapOf(c.Brokers, k.Protocol())
+		c.ClientListener, c.Bootstrap = chooseListener(ctx, c.Brokers, k.Protocol())
 	}
 	if len(c.Bootstrap) == 0 && len(list) == 0 {
 		return c, noBrokers(c)
@@ -125,18 +126,34 @@ func absent(running []draft.Broker, topics map[string]zkread.Topic) []int32 {
 }
 
 // ensemble is the hosts of a connect string.
-func ensemble(connect string) []string {
+func ensemble(ctx context.Context, connect string) []string {
 	address, err := zkconnect.Parse(connect)
 	if err != nil {
 		return nil
 	}
 	var out []string
-	for _, s := range address.Servers {
-		if host, _, err := net.SplitHostPort(s); err == nil && !slices.Contains(out, host) {
+	for _, s := range address.Members(ctx) {
+		host, _, _ := net.SplitHostPort(s)
+		if !slices.Contains(address.Servers, s) {
+			host = ownName(ctx, host)
+		}
+		if !slices.Contains(out, host) {
 			out = append(out, host)
 		}
 	}
 	return out
+}
+
+// ownName returns a name that resolves only to this address, or else the address.
+func ownName(ctx context.Context, address string) string {
+	names, _ := net.DefaultResolver.LookupAddr(ctx, address)
+	for _, name := range names {
+		name = strings.TrimSuffix(name, ".")
+		if resolved, _ := net.DefaultResolver.LookupHost(ctx, name); slices.Equal(resolved, []string{address}) {
+			return name
+		}
+	}
+	return address
 }
 
 func holding(c zkread.Controller, err error) string {
@@ -164,27 +181,6 @@ func brokerOf(b zkread.BrokerRegistration) draft.Broker {
 		}
 	}
 	return out
-}
-
-// bootstrapOf prefers the listeners that this program was told to speak to.
-func bootstrapOf(list []draft.Broker, protocol string) []string {
-	var spoken, other []string
-	for _, b := range list {
-		for _, l := range b.Listeners {
-			if _, _, err := net.SplitHostPort(l.Address); err != nil {
-				continue
-			}
-			if l.Protocol == protocol {
-				spoken = append(spoken, l.Address)
-			} else {
-				other = append(other, l.Address)
-			}
-		}
-	}
-	if len(spoken) == 0 {
-		spoken = other
-	}
-	return spoken[:min(len(spoken), 3)]
 }
 
 // release asks the brokers what they run; they tell no patch level.

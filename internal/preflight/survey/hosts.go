@@ -41,6 +41,10 @@ func InspectHosts(ctx context.Context, c *draft.Cluster, login *config.SSH) erro
 	local := inspectHost(ctx, config.Access{Kind: config.Local}, *c)
 	results := map[string]hostResult{localHost: local}
 	inspectRemoteHosts(ctx, *c, login, results)
+	if login != nil {
+		useClientHosts(c, func(host string) bool { return results[host].err == nil || len(results[host].found) > 0 })
+		inspectRemoteHosts(ctx, *c, login, results)
+	}
 	if readQuorum(c, results); c.Quorum != nil {
 		queryVoters(ctx, c)
 		inspectRemoteHosts(ctx, *c, login, results) // the controllers that have just become known
@@ -192,6 +196,7 @@ func inspectHost(ctx context.Context, access config.Access, c draft.Cluster) hos
 		found[i].node.Access, found[i].node.Sudo = access, sudo
 		if found[i].pid != "" {
 			l.inspectNode(ctx, &found[i])
+			l.readCredentials(ctx, &found[i])
 		}
 	}
 	pathCounts := map[string]int{}
@@ -205,7 +210,7 @@ func inspectHost(ctx context.Context, access config.Access, c draft.Cluster) hos
 	}
 	v := hostResult{found: found, ports: l.listeningPorts(ctx, ""), err: err}
 	if slices.Contains(c.Servers, access.Host) {
-		v.place.Unit = l.findControllerUnit(ctx)
+		v.place.Unit, v.place.ZooKeeper, v.place.Access = l.findControllerUnit(ctx), l.findZooKeeperUnit(ctx), access
 	}
 	return v
 }

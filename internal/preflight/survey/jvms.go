@@ -72,6 +72,7 @@ func (l looker) identifyNode(ctx context.Context, k *jvm, properties string) (id
 	if k.configs, err = configgen.Values(file); err != nil {
 		return false, err
 	}
+	k.node.Credentials.Properties = file
 	k.node.Controller = strings.Contains(k.configs["process.roles"], "controller")
 	dirs, _ := configgen.LogDirs(file) // directories with placeholders stay unknown
 	for _, d := range dirs {

@@ -12,9 +12,6 @@ import (
 
 // retireCommands checks the stop command of each ZooKeeper server without running it.
 func retireCommands(ctx context.Context, s *findings.Survey, memory *Cache, now time.Time) {
-	if !s.Migration.Journey() {
-		return // the plan retire is never offered
-	}
 	s.RetireCommands = map[string]facts.Fact[[]findings.Unusable]{}
 	for _, server := range s.Migration.ZooKeeper.Retire.Servers {
 		server.ID = -server.ID // the cache is keyed by ID, and no Kafka node has a negative one

@@ -3,6 +3,7 @@ package survey
 import (
 	"context"
 	"errors"
+	"path"
 	"strings"
 
 	"migrator/internal/preflight/findings"
@@ -18,5 +19,10 @@ func (l looker) storage(ctx context.Context, dir string) (findings.Storage, erro
 	if err == nil && !ok {
 		err = errors.New("stat did not name the file system")
 	}
-	return findings.Storage{Resolved: resolved, FileSystem: fileSystem}, err
+	storage := findings.Storage{Resolved: resolved, FileSystem: fileSystem}
+	if formatted, _ := l.machine.Stat(ctx, path.Join(dir, "meta.properties")); formatted.Exists {
+		info, _ := l.machine.Stat(ctx, dir) // it was just entered
+		storage.Shared = info.Mode&0o011 != 0
+	}
+	return storage, err
 }

@@ -180,7 +180,7 @@ func (q *Runner) listDivergentChanges(ctx context.Context, m member) ([]string, 
 // makeDir creates a missing directory, owned by the node's user or else by the owner of the parent
 // directory.
 func (m member) makeDir(ctx context.Context, dir string) error {
-	if err := m.run(ctx, "create a directory on", "mkdir", "-p", "--", dir); err != nil {
+	if err := m.run(ctx, "create a directory on", "mkdir", "-p", "-m", "700", "--", dir); err != nil {
 		return err
 	}
 	return m.chownToNode(ctx, dir)

@@ -121,6 +121,19 @@ func Authorities(data []byte, password config.Secret) (*x509.CertPool, error) {
 	return poolOf(list), nil
 }
 
+// AuthoritiesAsPEM converts a node's truststore, without any key beside its certificates. It is nil if that fails.
+func AuthoritiesAsPEM(data []byte, password config.Secret) (out []byte) {
+	certificates := pemCertificates(string(data))
+	list, _ := trustEntries(data, password)
+	for _, c := range list {
+		certificates = append(certificates, c.Raw)
+	}
+	for _, der := range certificates {
+		out = append(out, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})...)
+	}
+	return out
+}
+
 func poolOf(certificates []*x509.Certificate) *x509.CertPool {
 	pool := x509.NewCertPool()
 	for _, c := range certificates {
