@@ -27,7 +27,7 @@ func TestBuild_ReportsProblemsAfterFinish(t *testing.T) {
 		want   string // headline prefix
 		next   string
 	}{
-		{"healthy cluster", nil, "The cluster runs on KRaft", "If ZooKeeper still runs, stop it"},
+		{"healthy cluster", nil, "The cluster runs on KRaft", "migrator migration retire"},
 		{"one controller down", []func(*facts.Snapshot){stopNode(3002)}, "Controller 3002 is down.", "migrator quorum status"},
 		{"majority of controllers down", []func(*facts.Snapshot){stopNode(3001), stopNode(3002)}, "The controller quorum has no majority", "migrator quorum status"},
 		{"only broker down", []func(*facts.Snapshot){stopNode(1)}, "The only broker is unavailable.", "on c: systemctl start kafka"},
