@@ -3,9 +3,12 @@ package lab_test
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 )
+
+var labPassword = regexp.MustCompile(`-secret\b`)
 
 // The client properties file that works for Kafka's tools is sufficient for init and
 // migrations.yaml.
@@ -29,10 +32,12 @@ func TestClientProperties_AreSufficient(t *testing.T) {
 			if out, err := c.Tool(t.Context(), "1", argv[0], argv[1:]...); err != nil {
 				t.Fatalf("the Kafka tool failed: %v\n%s", err, out)
 			}
+			config := filepath.Join(t.TempDir(), "migrations.yaml")
 			exit, stdout, errs := runMigrator(t.Context(), t, "init", "--zookeeper", c.ZooKeeperConnect(),
-				"--command-config", s.client, "--out", "-")
-			if exit != 0 || !strings.Contains(stdout, "      client_properties: ") || strings.Contains(stdout+errs, "-secret") {
-				t.Errorf("init exits %d:\n%s%s", exit, stdout, errs)
+				"--command-config", s.client, "--out", config)
+			output := stdout + errs + read(t, config)
+			if exit != 0 || !strings.Contains(output, "      client_properties: ") || labPassword.MatchString(output) {
+				t.Errorf("init exits %d:\n%s", exit, output)
 			}
 			s.yaml.Name = "payments"
 			if blocks, _, output := preflight(t.Context(), t, writeFile(t, c.MigrationsYAML(s.yaml))); len(blocks) > 0 {
