@@ -427,6 +427,7 @@ suites:
     tests:
       - TestKerberos_ForwardRevertAndFinalizeThroughAKDCOutage
       - TestOAuth_ForwardRevertAndFinalize
+      - TestInit_DerivedKerberosAndOAuthLoginsReachDualWrite
 
   - name: handover
     prepare: sh test/nightly/tools.sh ansible-playbook:ansible-core hiera:hiera

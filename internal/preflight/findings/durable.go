@@ -1,12 +1,14 @@
 package findings
 
 import (
+	"maps"
 	"slices"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/slashpath"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
 
@@ -14,7 +16,7 @@ import (
 type Storage struct {
 	Resolved   string // its path without symlinks
 	FileSystem string // as stat -f names it
-	Shared     bool   // it is formatted, and others than its owner can enter it
+	Shared     bool   // it has a metadata log, and others than its owner can enter both
 }
 
 // MustBeDurable returns the log directories of a controller that must survive a reboot. A pod has
@@ -24,6 +26,17 @@ func MustBeDurable(n config.Node) []string {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(n.LogDirs), func(dir string) bool { return slashpath.Throwaway(dir, n.Properties) })
+}
+
+// MetadataLogDirs returns the directories in which a node has a metadata log, or a controller will have one.
+func MetadataLogDirs(n config.Node, folders map[string]facts.Fact[Folder]) []string {
+	dirs := MustBeDurable(n)
+	for dir, fact := range folders {
+		if f, _ := fact.Get(); slices.Contains(f.Odd, metadataFolder) && !n.Access.IsPod() {
+			dirs = append(dirs, dir)
+		}
+	}
+	return dirs
 }
 
 var temporaryMetadata = row{Row{Code: "MIG485", Severity: Block, Kind: gates.Availability, UntilFinalized: true, Title: "A controller's log directory would not survive a reboot.",
@@ -48,13 +61,14 @@ func durableRemedy(migration string) string {
 	return "Set the controllers' log_dirs, and log.dirs in their `settings`, to a directory on a persistent disk. If the plan initial has run, run " + cmdline.For(migration, "migrator revert --to initial").Code() + " first."
 }
 
-var sharedMetadata = row{Row{Code: "MIG477", Severity: Warn, Title: "Other users can read a controller's log directory.",
+var sharedMetadata = row{Row{Code: "MIG477", Severity: Warn, Title: "Other users can read a node's metadata log.",
 	Why: "The metadata log contains SCRAM credentials and passwords in plain text.", Reference: "KIP-866"}, checkSharedMetadata}
 
 func checkSharedMetadata(l *look) {
-	for _, n := range l.controllerNodes() {
-		for _, dir := range MustBeDurable(n) {
-			if storage, _ := l.s.Machines[n.ID].Storage[dir].Get(); storage.Shared {
+	for _, n := range l.s.Migration.Nodes {
+		dirs := l.s.Machines[n.ID].Storage
+		for _, dir := range slices.Sorted(maps.Keys(dirs)) {
+			if storage, _ := dirs[dir].Get(); storage.Shared {
 				fix := "Make Kafka's user its owner, and run " + cmdline.New("chmod 700 -- %v", dir).Code() + "."
 				l.about(n).found(n.Name()+" "+dir, "its group or all users have access", fix)
 			}

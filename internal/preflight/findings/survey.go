@@ -75,7 +75,7 @@ type ZKClient struct {
 type Machine struct {
 	Folders map[string]facts.Fact[Folder] // a broker's log folders, by path
 	Files   map[string]facts.Fact[bool]   // whether a file of FilesNeeded is there
-	// Storage was read for the directories of MustBeDurable.
+	// Storage was read for the directories of MetadataLogDirs.
 	Storage map[string]facts.Fact[Storage]
 	// LogEnds is why the command that should follow the node's log tells nothing, such
 	// as how it ended; empty in a known fact: it follows.

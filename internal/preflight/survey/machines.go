@@ -92,7 +92,7 @@ func lookAt(ctx context.Context, n config.Node, s findings.Survey) findings.Mach
 		}
 	}
 	out.Storage = map[string]facts.Fact[findings.Storage]{}
-	for _, dir := range findings.MustBeDurable(n) {
+	for _, dir := range findings.MetadataLogDirs(n, out.Folders) {
 		out.Storage[dir] = fact(ctx, "directory "+dir, func(ctx context.Context) (findings.Storage, error) { return l.storage(ctx, dir) })
 	}
 	out.ReadByAll = fact(ctx, n.Properties, func(ctx context.Context) (bool, error) {

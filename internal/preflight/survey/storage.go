@@ -6,6 +6,7 @@ import (
 	"path"
 	"strings"
 
+	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/preflight/findings"
 )
 
@@ -20,7 +21,7 @@ func (l looker) storage(ctx context.Context, dir string) (findings.Storage, erro
 		err = errors.New("stat did not name the file system")
 	}
 	storage := findings.Storage{Resolved: resolved, FileSystem: fileSystem}
-	if formatted, _ := l.machine.Stat(ctx, path.Join(dir, "meta.properties")); formatted.Exists {
+	if log, _ := l.machine.Stat(ctx, path.Join(dir, kraftlog.Folder)); log.Mode&0o011 != 0 {
 		info, _ := l.machine.Stat(ctx, dir) // it was just entered
 		storage.Shared = info.Mode&0o011 != 0
 	}
