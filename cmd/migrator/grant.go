@@ -2,12 +2,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
@@ -57,15 +59,17 @@ the changes and exits 4.`,
 			if err != nil {
 				return fmt.Errorf("%w: %s shows the cause", err, cmdline.For(m.Name, "migrator preflight").Code())
 			}
+			result := "No user or ACL is missing."
 			if grants.User || len(grants.ACLs) > 0 {
 				if err := offerGrants(cmd, m, grants, admin.Kafka, yes); err != nil {
 					return err
 				}
+				result = "The changes are applied."
 			}
 			if len(grants.Manual) > 0 {
 				return &answered{code: exitWaiting, text: strings.Join(grants.Manual, "\n")}
 			}
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), "No user or ACL is missing.")
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), result)
 			return err
 		},
 	}
@@ -94,10 +98,14 @@ func offerGrants(cmd *cobra.Command, m config.Migration, g findings.Grants, admi
 		return err
 	}
 	admin.Bootstrap = m.Kafka.Bootstrap
-	if err := applyGrants(cmd.Context(), connect.Canary(admin), m.Kafka.SASL, g); err != nil {
+	switch err := applyGrants(cmd.Context(), connect.Canary(admin), m.Kafka.SASL, g); {
+	case errors.Is(err, kerr.SaslAuthenticationFailed):
+		return &answered{code: exitRefused, text: "nothing was changed, because the brokers reject the login in --command-config: correct its user and password"}
+	case err != nil:
 		return byHand(fmt.Sprintf("not all changes were applied (%s)", sanitize.Cause(err.Error())))
+	default:
+		return nil
 	}
-	return nil
 }
 
 func applyGrants(ctx context.Context, admin kafkaadmin.Cluster, own *config.SASL, g findings.Grants) error {

@@ -17,6 +17,7 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/preflight/draft"
+	"migrator/internal/preflight/hostsetup"
 	"migrator/internal/preflight/survey"
 )
 
@@ -243,8 +244,11 @@ func writeDraft(stdout, stderr io.Writer, out string, c draft.Cluster) error {
 	if err := errors.Join(writeCredentials(stdout, c), writeSetup(stdout, out, c)); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(stdout, "%sNext, run: %s\n",
-		storesAdvice(filepath.Dir(out), c.Pods), cmdline.For(c.Name, "migrator preflight --config %v", out))
+	next := cmdline.For(c.Name, "migrator preflight --config %v", out)
+	if _, err := os.Stat(filepath.Join(filepath.Dir(out), hostsetup.FileName(c.Name))); err == nil {
+		next = cmdline.For(c.Name, "migrator node install --config %v", out)
+	}
+	_, err := fmt.Fprintf(stdout, "%sNext, run: %s\n", storesAdvice(filepath.Dir(out), c.Pods), next)
 	return err
 }
 

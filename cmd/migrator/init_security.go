@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"migrator/internal/base/sanitize"
@@ -14,6 +15,9 @@ import (
 	"migrator/internal/preflight/draft"
 	"migrator/internal/preflight/findings"
 )
+
+// unfilledCommand matches a command that init could not discover, and that no read runs.
+var unfilledCommand = regexp.MustCompile(`(?m)^( *(?:start|stop|kill):) ` + draft.Mark + `.*`)
 
 // deriveSecurity completes what the generated file needs for a secured cluster. It writes nothing.
 func deriveSecurity(ctx context.Context, out string, c draft.Cluster) (_ draft.Cluster, err error) {
@@ -24,7 +28,7 @@ func deriveSecurity(ctx context.Context, out string, c draft.Cluster) (_ draft.C
 		return c, nil
 	}
 	// Preflight derives the principals from certificates and logins. If it cannot run yet, MIG336 prints the list later.
-	file, err := config.Parse(out, []byte(draft.YAML(c)))
+	file, err := config.Parse(out, unfilledCommand.ReplaceAll([]byte(draft.YAML(c)), []byte(`$1 ["false"]`)))
 	if err != nil {
 		return c, nil
 	}

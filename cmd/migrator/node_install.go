@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -38,7 +39,11 @@ script without --yes, it prints the changes and exits 4.`,
 			if err != nil {
 				return err
 			}
-			setup, err := hostsetup.Load(cmp.Or(setupPath, filepath.Join(filepath.Dir(file.Path), hostsetup.FileName(m.Name))))
+			beside := filepath.Join(filepath.Dir(file.Path), hostsetup.FileName(m.Name))
+			if _, err := os.Stat(beside); err != nil { // service install moves only the configuration
+				beside = hostsetup.FileName(m.Name)
+			}
+			setup, err := hostsetup.Load(cmp.Or(setupPath, beside))
 			if err != nil {
 				return usagef("%v. init writes this file if it generates files for the controllers: specify it with --setup, or run init in an empty directory", err)
 			}
@@ -64,7 +69,7 @@ script without --yes, it prints the changes and exits 4.`,
 		},
 	}
 	configFlag(cmd, &configPath)
-	pathVar(cmd.Flags(), &setupPath, "setup", "", "the list of changes that init wrote (default: NAME-setup.json beside the configuration)")
+	pathVar(cmd.Flags(), &setupPath, "setup", "", "the list of changes that init wrote (default: NAME-setup.json beside the configuration, or in the current directory)")
 	cmd.Flags().BoolVar(&yes, "yes", false, "apply the changes without a prompt")
 	cmd.Flags().BoolVar(&replace, "replace", false, "also replace differing files, keeping a backup, and the owners of directories")
 	return cmd

@@ -87,11 +87,14 @@ func printFindings(w io.Writer, doc preflight.Report, all bool) error {
 func writeResult(out *screen, doc preflight.Report, groups map[group][]preflight.Finding) {
 	counts := fmt.Sprintf("%s, %s", humanize.Count(len(groups[groupBlocking]), "blocking finding", "blocking findings"),
 		humanize.Count(len(groups[groupWarning]), "warning", "warnings"))
-	if doc.Passed {
-		out.styled(green, "%s: %s. The plan %s can start.\n", doc.Name, counts, cmp.Or(doc.PlanName, string(doc.Plan)))
-		return
+	switch next := cmp.Or(doc.PlanName, string(doc.Plan)); {
+	case doc.Passed:
+		out.styled(green, "%s: %s. The plan %s can start.\n", doc.Name, counts, next)
+	case doc.Phase == nil:
+		out.styled(alarm, "%s: %s. The phase is unknown, so no plan can start.\n", doc.Name, counts)
+	default:
+		out.styled(alarm, "%s: %s. The plan %s cannot start.\n", doc.Name, counts, next)
 	}
-	out.styled(alarm, "%s: %s. The plan %s cannot start.\n", doc.Name, counts, cmp.Or(doc.PlanName, string(doc.Plan)))
 }
 
 func writeNotChecked(out *screen, groups map[group][]preflight.Finding) {

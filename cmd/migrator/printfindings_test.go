@@ -36,7 +36,7 @@ func TestPreflight_ReportsARootCauseOnceAndNamesWhatItHides(t *testing.T) {
 		{Row: findings.Row{Code: "MIG210", Severity: findings.Block, Root: true, Title: "The brokers are unreachable."}, Verdict: findings.Unknown, Missing: gap},
 		{Row: findings.Row{Code: "MIG274", Severity: findings.Block, Title: "A disk is offline."}, Verdict: findings.Unknown, Missing: gap},
 	}, false)
-	if first, _, _ := strings.Cut(got, "\n"); first != "payments: 2 blocking findings, 0 warnings. The plan initial cannot start." {
+	if first, _, _ := strings.Cut(got, "\n"); first != "payments: 2 blocking findings, 0 warnings. The phase is unknown, so no plan can start." {
 		t.Errorf("the first line is %q", first)
 	}
 	for text, want := range map[string]int{

@@ -42,7 +42,7 @@ func Check(ctx context.Context, s dryrun.Seen, m config.Migration, progress func
 // Identities polls a cluster once, and reads only what decides its principals and their permissions.
 func Identities(ctx context.Context, m config.Migration) (findings.Survey, error) {
 	_ = secrets.Fill(ctx, m) // a principal in a missing secret stays unknown
-	s, err := dryrun.Look(ctx, m, "", nil, slog.New(slog.DiscardHandler))
+	s, err := dryrun.Glance(ctx, m)
 	if err != nil {
 		return findings.Survey{}, err
 	}

@@ -77,7 +77,7 @@ func TestSecured_MutualTLSFromThePackageToTheEnd(t *testing.T) {
 	}
 	m.secureBrokers("listeners=TLS://:9092", "listener.security.protocol.map=TLS:SSL", "inter.broker.listener.name=TLS",
 		"listener.name.tls.ssl.client.auth=required", stores("listener.name.tls.ssl.", "/etc/kafka", "HOST"),
-		"super.users=User:CN=k1;User:CN=k2;User:CN=k3;User:CN=admin")
+		"super.users=User:CN=k1,O=Lab;User:CN=k2,O=Lab;User:CN=k3,O=Lab;User:CN=admin,O=Lab")
 	m.putPrivate("ca.pem", string(ca.PEM()))
 	for _, user := range []string{"admin", "migrator"} {
 		m.putPrivate(user+".pem", keystore(user))
@@ -146,8 +146,11 @@ func (m *hostCluster) migrateSecured(initFlags ...string) {
 	run(3, "preflight")
 	run(4, "grant")
 	run(0, "grant", "--command-config", "admin.properties", "--yes")
+	m.on("ops", "cd "+operatorHome, "mkdir again", "sed 's/name: .payments./name: orders/' migrations.yaml > again/migrations.yaml")
 	run(0, "service", "install", "--yes")
 	run(0, "service", "install", "--yes")
+	run(0, "node", "install")
+	run(3, "service", "install", "--config", "again/migrations.yaml", "--yes")
 	m.requireLockedOut("nobody")
 	m.drive(20*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Finished })
 	if history := m.migrator(0, "migration", "history", "payments"); !strings.Contains(history, "deploy@ops") {

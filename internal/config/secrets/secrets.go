@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"strings"
 
@@ -22,6 +23,9 @@ func Read(ctx context.Context, from *config.SecretSource) (config.Secret, error)
 		return config.Secret{}, nil
 	}
 	text, err := read(ctx, from)
+	if errors.Is(err, fs.ErrPermission) {
+		err = fmt.Errorf("%w (if it is the service's, run this command with sudo -u migrator)", err)
+	}
 	if err != nil {
 		return config.Secret{}, fmt.Errorf("read a secret from %s: %w", from, err)
 	}

@@ -45,7 +45,16 @@ const (
 
 // Look observes until the gates pass or a few rounds have gone by: some gates
 // need to see something move. kept are brokers whose earlier files are wanted.
-func Look(ctx context.Context, m config.Migration, want cluster.Phase, kept []int32, log *slog.Logger) (out Seen, err error) {
+func Look(ctx context.Context, m config.Migration, want cluster.Phase, kept []int32, log *slog.Logger) (Seen, error) {
+	return look(ctx, m, want, kept, log, mostRounds)
+}
+
+// Glance is Look for a caller that needs no gate to pass, and expects that some reads fail.
+func Glance(ctx context.Context, m config.Migration) (Seen, error) {
+	return look(ctx, m, "", nil, slog.New(slog.DiscardHandler), leastRounds)
+}
+
+func look(ctx context.Context, m config.Migration, want cluster.Phase, kept []int32, log *slog.Logger, rounds int) (out Seen, err error) {
 	o, err := observe.New(m, observe.Deps{Log: log})
 	if err != nil {
 		return Seen{}, err
@@ -68,7 +77,7 @@ func Look(ctx context.Context, m config.Migration, want cluster.Phase, kept []in
 		assumeWritable(&out.Snapshot)
 		out.Located = phases.LocateUnrecorded(out.Snapshot, m.Inventory())
 		memory = out.judge(m, memory, want)
-		if round+1 == mostRounds || round+1 >= leastRounds && out.settled(m) {
+		if round+1 == rounds || round+1 >= leastRounds && out.settled(m) {
 			return out, out.limitError(m)
 		}
 	}

@@ -170,6 +170,10 @@ func (r *searchRun) follower(c searchCase) func(record.Kind, record.Body, bool) 
 // report a timeout for a stop that has finished meanwhile.
 func (r *searchRun) requireStopsToSucceed(c searchCase, o *record.Outcome) {
 	failedStop := o != nil && strings.HasPrefix(o.Action, "stop-") && !o.OK && !o.NotBegun
+	// A replaced service wakes up after its successor has restarted the node, and writes only to its own journal.
+	if id := r.stepID.Load(); failedStop && r.stepDone.Load() && o.Step == *id {
+		return
+	}
 	if failedStop && !c.themed() && !slices.ContainsFunc(c.events, func(e event) bool { return e.class > processEvent }) {
 		r.c.Violate(simcluster.RuleProgress, "%s fails on a healthy host: %s", o.Action, o.Detail)
 	}

@@ -14,8 +14,8 @@ import (
 // securedCluster has three brokers with these lines, in which HOST is the broker's own.
 func securedCluster(protocol, lines string, own config.Kafka) Cluster {
 	c := Cluster{Name: "payments", Connect: "z1:2181", Dir: "/home/ann", Kafka: own, Servers: []string{"za", "zb", "zc"},
-		Bootstrap: []string{"ka:9092"}, ClientListener: Listener{Name: "INTERNAL", Protocol: protocol}}
-	for i, host := range []string{"ka", "kb", "kc"} {
+		Bootstrap: []string{"k1:9092"}, ClientListener: Listener{Name: "INTERNAL", Protocol: protocol}}
+	for i, host := range []string{"k1", "k2", "k3"} {
 		file := fmt.Sprintf("broker.id=%d\nzookeeper.connect=z1:2181\nlisteners=INTERNAL://:9092\ninter.broker.listener.name=INTERNAL\n"+
 			"listener.security.protocol.map=INTERNAL:%s\n%s\n", i+1, protocol, strings.ReplaceAll(lines, "HOST", host))
 		node := &Node{Access: config.Access{Kind: config.OverSSH}, Properties: "/etc/kafka/server.properties", Unit: Unit{Name: "kafka"},
@@ -62,7 +62,7 @@ func TestYAML_ProtectsTheControllerListenerLikeTheInterBrokerListener(t *testing
 			if q := m.QuorumConfigs(); q.ListenerProtocol+" "+q.Mechanism != tt.listener {
 				t.Errorf("the listener is %+v", q)
 			}
-			if got := renderController(t, m, tt.cluster); !strings.Contains(got, tt.controller) || strings.Contains(got, "/ka@") {
+			if got := renderController(t, m, tt.cluster); !strings.Contains(got, tt.controller) || strings.Contains(got, "/k1@") {
 				t.Errorf("the controller gets:\n%s", got)
 			}
 			files := CredentialFiles(tt.cluster, func() string { return "hunter2" })

@@ -84,11 +84,17 @@ func (c Cluster) ownValue(key string) (template string, derived bool) {
 			values = append(values, nodeValue{b.ID, b.Host, []string{strings.TrimSpace(configs[key])}})
 		}
 	}
-	words := inferTemplate(values)
-	login, _ := jaas.Parse(values[0].words[0])
+	first := values[0].words[0]
+	login, _ := jaas.Parse(first)
 	public := strings.HasSuffix(key, "keystore.location") || login.Host() != ""
-	differs := func(v nodeValue) bool { return !slices.Equal(expandTemplate(words, v.id, v.host), v.words) }
-	return words[0], public && words[0] != values[0].words[0] && !slices.ContainsFunc(values, differs)
+	// A certificate belongs to a host, so the file k1.p12 of broker 1 on k1 is not k{id}.p12.
+	for _, words := range [][]string{{strings.ReplaceAll(first, values[0].host, "{host}")}, inferTemplate(values)} {
+		differs := func(v nodeValue) bool { return !slices.Equal(expandTemplate(words, v.id, v.host), v.words) }
+		if public && words[0] != first && !slices.ContainsFunc(values, differs) {
+			return words[0], true
+		}
+	}
+	return "", false
 }
 
 // keyFilePattern matches the configs and JAAS options that name a file with keys or certificates.

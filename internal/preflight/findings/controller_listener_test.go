@@ -25,3 +25,11 @@ func TestControllerListener_IsAtLeastAsProtectedAsTheInterBrokerListener(t *test
 		{"a quorum that runs", running, "MIG476", Clear, ""},
 	})
 }
+
+func TestControllerListener_HasTheKeystoreOfAnotherListenerOnlyWithConfigsFrom(t *testing.T) {
+	const lines = "listeners=SSL://:9092\nsecurity.inter.broker.protocol=SSL\nlistener.name.ssl.ssl.keystore.location=/ks\n"
+	plain := listenerProtocol(everyFile(healthy(), lines), "SSL")
+	copied := plain
+	copied.Migration.Quorum.Listener.ConfigsFrom = "SSL"
+	judgeAll(t, []seen{{"without configs_from", plain, "MIG333", Found, "no keystore"}, {"with configs_from", copied, "MIG333", Clear, ""}})
+}

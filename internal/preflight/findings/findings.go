@@ -114,7 +114,9 @@ func (f Finding) Blocks() bool {
 // facts do not tell where the cluster is.
 func Judge(s Survey, phase *cluster.Phase) []Finding {
 	rows := table()
-	if phase == nil && s.Snapshot.UnderWay(s.Migration.Inventory().Brokers) {
+	znode, _ := s.Snapshot.Migration.Get()
+	mayBeUnderWay := znode.Present && !s.Snapshot.Metadata.Known() // only the brokers can tell that from a leftover
+	if phase == nil && (mayBeUnderWay || s.Snapshot.UnderWay(s.Migration.Inventory().Brokers)) {
 		phase = new(cluster.Load)
 	}
 	begun := phase != nil && *phase != cluster.Initial

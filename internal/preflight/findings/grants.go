@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/preflight/privileges"
 )
@@ -38,20 +39,28 @@ func MissingGrants(s Survey) (Grants, error) {
 	}))
 	l.byCertificates()
 	l.grants.User = l.lacksSCRAMUser()
+	nothingToGrant := !l.grants.User && len(l.grants.ACLs)+len(l.grants.Manual) == 0
+	if metadata := s.Snapshot.Metadata; nothingToGrant && !metadata.Known() {
+		l.grants.Manual = []string{"no user or ACL is missing, but migrator cannot query the brokers: " + metadata.Cause(), l.brokersRemedy()}
+	}
 	return l.grants, nil
+}
+
+func hasSCRAMPassword(login *config.SASL) bool {
+	return login != nil && !login.DelegationToken && strings.HasPrefix(login.Mechanism, "SCRAM-")
 }
 
 func (l *look) lacksSCRAMUser() bool {
 	login := l.s.Migration.Kafka.SASL
 	tree, read := l.s.Tree.Get()
-	if !read || login == nil || login.DelegationToken {
+	if !read || !hasSCRAMPassword(login) {
 		return false
 	}
 	users, _ := tree.Get("/config/users")
 	name := strings.NewReplacer("+", "%20", "~", "%7E").Replace(url.QueryEscape(login.User)) // as Kafka's Sanitizer does
 	user, exists := tree.Get("/config/users/" + name)
 	known := users.Readable && (user.Readable || !exists)
-	return known && strings.HasPrefix(login.Mechanism, "SCRAM-") && !bytes.Contains(user.Data, []byte(login.Mechanism))
+	return known && !bytes.Contains(user.Data, []byte(login.Mechanism))
 }
 
 func (l *look) grantCommand() string {

@@ -138,12 +138,11 @@ func checkNoSuperUserOfControllers(l *look) {
 // usOfControllers is our principal on the controllers' listener.
 func (l *look) usOfControllers(f propertiesFile) (principal, why string) {
 	q := l.s.Migration.Quorum
+	future := l.future()
 	own := func(key string) string {
 		for _, n := range l.controllerNodes() {
-			for _, k := range []string{"listener.name." + strings.ToLower(q.Listener.Name) + "." + key, key} {
-				if v, ok := setting(n, k); ok {
-					return v
-				}
+			if v, ok := future.on(n, q.Listener.Name, key); ok {
+				return v
 			}
 		}
 		return f.value(key)

@@ -2,10 +2,12 @@ package findings
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 )
 
 func TestRights_AnOpenClusterGetsACLsOnlyWhereItHasSome(t *testing.T) {
@@ -69,6 +71,28 @@ func TestRights_AreNotReadFromAnOutdatedZooKeeper(t *testing.T) {
 	for _, f := range Judge(protectedBy(nil, nil), new(cluster.Finalize)) {
 		if f.Code == "MIG337" && f.Verdict != Skipped {
 			t.Errorf("MIG337 is %s", f.Verdict)
+		}
+	}
+}
+
+func TestGrants_AreNotCompleteWhileTheBrokersRejectTheLogin(t *testing.T) {
+	s := withZnodes(map[string]*string{"/config/users/migrator": new(`{"version":1,"config":{"SCRAM-SHA-512":"salt=c2FsdA=="}}`)})
+	s.Migration.Kafka.SASL = &config.SASL{Mechanism: "SCRAM-SHA-512", User: "migrator"}
+	s.Snapshot.Metadata = facts.Unknown[facts.Metadata]("SASL_AUTHENTICATION_FAILED", "test", s.Snapshot.Begun)
+	grants, err := MissingGrants(s)
+	if text := strings.Join(grants.Manual, " "); err != nil || grants.User || !strings.Contains(text, "has another password") {
+		t.Errorf("%+v, %v", grants, err)
+	}
+}
+
+func TestJudge_CallsNoConfigPrematureWhileTheMigrationMayBeUnderWay(t *testing.T) {
+	s := withFile(healthy(), 1, migrationFlag+"=true\n")
+	s.Snapshot.API, s.Snapshot.Metadata = nil, facts.Unknown[facts.Metadata]("permission denied", "test", s.Snapshot.Begun)
+	for hasZnode, want := range map[bool]Verdict{false: Found, true: Skipped} {
+		s.Snapshot.Migration = known(facts.MigrationZnode{Present: hasZnode})
+		list := Judge(s, nil)
+		if got := list[slices.IndexFunc(list, func(f Finding) bool { return f.Code == "MIG313" })].Verdict; got != want {
+			t.Errorf("with /migration %v, MIG313 is %v", hasZnode, got)
 		}
 	}
 }

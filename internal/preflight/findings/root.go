@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/phases/gates"
 )
@@ -22,7 +23,17 @@ func checkUnqueriedBrokers(l *look) {
 		l.found("kafka.sasl in migrations.yaml", "the SCRAM user "+l.s.Migration.Kafka.SASL.User+" does not exist", l.grantCommand())
 		return
 	}
-	need(l, "the brokers' metadata", l.s.Snapshot.Metadata, cmp.Or(l.protocolMismatch(), Remedy("MIG210")))
+	need(l, "the brokers' metadata", l.s.Snapshot.Metadata, l.brokersRemedy())
+}
+
+// brokersRemedy is for brokers that cannot be queried, although no user is known to be missing.
+func (l *look) brokersRemedy() string {
+	remedy := Remedy("MIG210")
+	if login := l.s.Migration.Kafka.SASL; hasSCRAMPassword(login) {
+		remedy += " If the brokers reject the login, the user " + sanitize.Line(login.User) + " has another password, which migrator never replaces: " +
+			"use that password, or choose a new kafka.sasl.user and run " + cmdline.For(l.s.Migration.Name, "migrator grant").Code() + "."
+	}
+	return cmp.Or(l.protocolMismatch(), remedy)
 }
 
 // protocolMismatch is the remedy if the brokers cannot be queried because their listener

@@ -177,20 +177,12 @@ func checkKeylessControllers(l *look) {
 		return
 	}
 	_, protocol, _ := interBroker(f)
-	own := "listener.name." + strings.ToLower(q.Name) + "."
-	has := func(get func(string) bool) bool {
-		return get("ssl.keystore.location") || get("ssl.keystore.key") || get(own+"ssl.keystore.location") || get(own+"ssl.keystore.key")
-	}
-	carried := strings.HasSuffix(protocol, "SSL") && has(func(key string) bool { return f.value(key) != "" }) // if it is withheld, MIG458 says so
+	future := l.future()
+	carried := strings.HasSuffix(protocol, "SSL") && future.now(f.node, q.Name) != "" // if it is withheld, MIG458 says so
 	for _, n := range l.controllerNodes() {
-		if carried || has(func(key string) bool { _, ok := setting(n, key); return ok }) || l.fileHas(n, has) {
+		if carried || future.then(n, q.Name) != "" {
 			continue
 		}
 		l.found(n.Name()+" settings in migrations.yaml", "the controller listener is "+q.Protocol+", but no keystore is configured", "Add ssl.keystore.location and the related configs to the controllers' `settings`.")
 	}
-}
-
-func (l *look) fileHas(n config.Node, has func(func(string) bool) bool) bool {
-	_, doc, _ := readable(l.s.Snapshot.Files[n.ID], n.Role)
-	return doc != nil && has(func(key string) bool { return propertiesFile{node: n, doc: doc}.value(key) != "" })
 }

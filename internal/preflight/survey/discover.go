@@ -56,7 +56,9 @@ func Discover(ctx context.Context, z config.ZooKeeper, k config.Kafka) (draft.Cl
 		return c, noBrokers(c)
 	}
 	k.Bootstrap = c.Bootstrap
-	c.Release = release(ctx, k, &c.Notes)
+	if cmp.Or(c.ClientListener.Protocol, k.Protocol()) == k.Protocol() { // otherwise, migrator has no login yet
+		c.Release = release(ctx, k, &c.Notes)
+	}
 	err = queryBrokers(ctx, &c, k)
 	if len(c.Brokers) == 0 {
 		return c, errors.Join(noBrokers(c), err)

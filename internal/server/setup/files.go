@@ -121,9 +121,11 @@ func mergeConfig(text string, clusters []config.Migration) (string, error) {
 		return "", fmt.Errorf("add the cluster to %s yourself: %w", ConfigFile, err)
 	}
 	for _, m := range clusters {
-		named := regexp.MustCompile(`(?m)\bname: *["']?` + regexp.QuoteMeta(m.Name) + `["']?\s*(#.*)?$`)
-		if merged != string(installed) && named.Match(installed) {
-			return "", fmt.Errorf("%s already has another version of %s: edit that file, and remove yours", ConfigFile, m.Name)
+		for key, value := range map[string]string{"name": m.Name, "connect": cmp.Or(m.ZooKeeper.Connect, m.Name)} {
+			same := regexp.MustCompile(`(?m)\b` + key + `: *["']?` + regexp.QuoteMeta(value) + `["']?\s*(#.*)?$`)
+			if merged != string(installed) && same.Match(installed) {
+				return "", fmt.Errorf("%s already has another version of the cluster %s: edit that file, and remove yours", ConfigFile, m.Name)
+			}
 		}
 	}
 	return merged, nil

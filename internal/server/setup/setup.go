@@ -48,6 +48,9 @@ func Plan(ctx context.Context, file config.File) ([]Step, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := runOnHops(ctx, hops, "true"); err != nil {
+		return nil, fmt.Errorf("this command needs your own SSH access to every host, so run it without sudo, and check that ssh works: %w", err)
+	}
 	install, cleanup, err := configSteps(ctx, file, hops)
 	if err != nil {
 		return nil, err

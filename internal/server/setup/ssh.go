@@ -77,10 +77,14 @@ func authorize(ctx context.Context, hops []sshlink.Hop) error {
 	if err != nil {
 		return err
 	}
+	return runOnHops(ctx, hops, "sh", "-c", authorizeScript, "sh", strings.TrimSpace(string(key)))
+}
+
+func runOnHops(ctx context.Context, hops []sshlink.Hop, argv ...string) error {
 	for _, hop := range hops {
 		hop.Become = nil // the key belongs to the login user
 		host := remote.NewSSH(config.Access{Kind: config.OverSSH, Host: hop.Host, SSH: hop.SSH})
-		r, err := host.Run(ctx, []string{"sh", "-c", authorizeScript, "sh", strings.TrimSpace(string(key))})
+		r, err := host.Run(ctx, argv)
 		if err == nil && r.Exit != 0 {
 			err = fmt.Errorf("exit code %d: %s", r.Exit, sanitize.Line(r.Stderr))
 		}
