@@ -2,12 +2,14 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/config"
 	"migrator/internal/server/setup"
 )
 
@@ -28,6 +30,10 @@ changes and exits 4.`,
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file, name, err := loadNamed(cmd, path, args)
+			// Only the service can read the client files that its own configuration names.
+			if invalid, ok := errors.AsType[*config.Problems](err); ok && invalid.Path == setup.ConfigFile {
+				file, err = invalid.Partial, setup.Validate(cmd.Context(), invalid.Path)
+			}
 			if err != nil {
 				return err
 			}

@@ -74,7 +74,7 @@ func judge(path string, parts []configFile) (File, error) {
 		f.Warnings = append(f.Warnings, setProblemFile(p.c.file, sortByPosition(p.c.warnings))...)
 	}
 	if len(problems) > 0 {
-		return File{}, &Problems{Path: path, List: problems}
+		return File{}, &Problems{Path: path, List: problems, Partial: f}
 	}
 	return f, nil
 }

@@ -19,6 +19,8 @@ type Problem struct {
 type Problems struct {
 	Path string // of the file or folder
 	List []Problem
+	// Partial is what could be read, for a caller that has another way to know that the file is valid.
+	Partial File
 }
 
 // Error prints one line per problem.

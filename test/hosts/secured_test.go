@@ -54,6 +54,7 @@ func TestSecured_SCRAMFromThePackageToTheEnd(t *testing.T) {
 	m.putPrivate("admin.properties", "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n"+
 		"sasl.jaas.config="+scramModule+`username="admin" password="admin-secret";`+"\n")
 	m.migrateSecured()
+	m.migrator(0, "node", "install")
 	m.requireClosedController(m.dial)
 }
 
@@ -146,11 +147,10 @@ func (m *hostCluster) migrateSecured(initFlags ...string) {
 	run(3, "preflight")
 	run(4, "grant")
 	run(0, "grant", "--command-config", "admin.properties", "--yes")
-	m.on("ops", "cd "+operatorHome, "mkdir again", "sed 's/name: .payments./name: orders/' migrations.yaml > again/migrations.yaml")
+	m.on("ops", "cd "+operatorHome, "sed 's/name: .payments./name: orders/' migrations.yaml > renamed.yaml")
 	run(0, "service", "install", "--yes")
 	run(0, "service", "install", "--yes")
-	run(0, "node", "install")
-	run(3, "service", "install", "--config", "again/migrations.yaml", "--yes")
+	run(3, "service", "install", "--config", "renamed.yaml", "--yes")
 	m.requireLockedOut("nobody")
 	m.drive(20*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Finished })
 	if history := m.migrator(0, "migration", "history", "payments"); !strings.Contains(history, "deploy@ops") {

@@ -61,7 +61,7 @@ func configSteps(ctx context.Context, file config.File, hops []sshlink.Hop) (ins
 	return append(install, Step{"add " + source + " to " + ConfigFile, func(ctx context.Context) error {
 		_, err := asRoot(ctx, []byte(merged), "sh", "-c", writeScript, "sh", staged, "root:"+account, "644")
 		if err == nil {
-			_, err = asRoot(ctx, nil, asService(program, "validate", "--config", staged)...)
+			err = Validate(ctx, staged)
 		}
 		if err == nil { // cp keeps the mode of a file that an operator has restricted
 			_, err = asRoot(ctx, nil, "cp", "--", staged, ConfigFile)

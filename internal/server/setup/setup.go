@@ -65,6 +65,12 @@ func Plan(ctx context.Context, file config.File) ([]Step, error) {
 	return append(steps, cleanup...), nil
 }
 
+// Validate checks a configuration with the service's user and environment.
+func Validate(ctx context.Context, path string) error {
+	_, err := asRoot(ctx, nil, asService(program, "validate", "--config", path)...)
+	return err
+}
+
 // Preflight runs it with the service's user and environment, and returns its exit code.
 func Preflight(ctx context.Context, name string, stdout, stderr io.Writer) (int, error) {
 	cmd := command(ctx, asService(program, "preflight", name, "--config", ConfigFile))
