@@ -251,11 +251,12 @@ func (r *searchRun) reload(w *config.Windows, unapplied string) {
 		r.waitUntil(time.Hour, r.responsive)
 		unapplied = cmp.Or(unapplied, r.active.proposed)
 	}
+	// The audit learns of it first, because the service acts on a reload at once.
+	r.c.Order(func(o *simcluster.Orders) { o.Windows, o.Unapplied, o.ReloadedAt = w, unapplied != "", time.Now() })
 	for _, p := range r.all { // as the manual says, because a replaced service may get the lock back
 		p.m.Reconfigure(w, unapplied)
 	}
 	r.cfg.Windows = w
-	r.c.Order(func(o *simcluster.Orders) { o.Windows, o.Unapplied, o.ReloadedAt = w, unapplied != "", time.Now() })
 }
 
 func (r *searchRun) addFreezeDate() bool {
