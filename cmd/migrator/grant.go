@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/twmb/franz-go/pkg/kerr"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/sanitize"
@@ -99,7 +98,7 @@ func offerGrants(cmd *cobra.Command, m config.Migration, g findings.Grants, admi
 	}
 	admin.Bootstrap = m.Kafka.Bootstrap
 	switch err := applyGrants(cmd.Context(), connect.Canary(admin), m.Kafka.SASL, g); {
-	case errors.Is(err, kerr.SaslAuthenticationFailed):
+	case errors.Is(err, kafkaadmin.ErrLoginRejected):
 		return &answered{code: exitRefused, text: "nothing was changed, because the brokers reject the login in --command-config: correct its user and password"}
 	case err != nil:
 		return byHand(fmt.Sprintf("not all changes were applied (%s)", sanitize.Cause(err.Error())))

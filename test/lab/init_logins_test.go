@@ -28,7 +28,8 @@ func TestInit_DerivedKerberosAndOAuthLoginsReachDualWrite(t *testing.T) {
 			c, _ := kind.cluster(t)
 			login := "kafka:\n  " + strings.Join(kind.yaml.Kafka, "\n  ") + "\nzookeeper:\n  " + strings.Join(kind.yaml.ZooKeeper, "\n  ")
 			config := filepath.Join(t.TempDir(), "migrations.yaml")
-			exit, out, errs := runMigrator(t.Context(), t, "init", "--zookeeper", c.ZooKeeperConnect(), "--command-config", writeFile(t, login), "--out", config)
+			exit, out, errs := runMigrator(t.Context(), t, "init", "--zookeeper", c.ZooKeeperConnect(),
+				"--command-config", writeFile(t, login), "--out", config)
 			if t.Log(out, errs); exit != 0 {
 				t.Fatalf("init exits %d", exit)
 			}
@@ -59,7 +60,8 @@ func withDerivedSecurity(t *testing.T, c *lab.Cluster, generated string) string 
 	for _, key := range []string{"broker_defaults", "controller_defaults"} {
 		logDirs, _ := own[key].(section)["settings"].([]any)
 		settings, _ := derived[key].(section)["settings"].([]any)
-		own[key].(section)["settings"] = append(slices.DeleteFunc(settings, func(s any) bool { return s.(section)["key"] == "log.dirs" }), logDirs...)
+		settings = slices.DeleteFunc(settings, func(s any) bool { return s.(section)["key"] == "log.dirs" })
+		own[key].(section)["settings"] = append(settings, logDirs...)
 	}
 	text, err := yaml.Marshal(section{"migrations": []section{own}})
 	if err != nil {

@@ -13,6 +13,9 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
+// ErrLoginRejected matches the error for a wrong user or password.
+var ErrLoginRejected error = kerr.SaslAuthenticationFailed
+
 // CreateACLs adds ACLs. Kafka ignores one that exists.
 func CreateACLs(ctx context.Context, c Cluster, acls []cluster.ACL) error {
 	req := kmsg.NewPtrCreateACLsRequest()

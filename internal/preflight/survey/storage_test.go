@@ -25,7 +25,8 @@ func TestStorage_ReportsABrokersReadableMetadataLog(t *testing.T) {
 			t.Fatal(err)
 		}
 		var s findings.Survey
-		s.Snapshot.Meta = map[int32]facts.Fact[[]facts.MetaProperties]{1: facts.Known([]facts.MetaProperties{{Dir: dir}}, "test", s.Snapshot.Begun)}
+		dirs := facts.Known([]facts.MetaProperties{{Dir: dir}}, "test", s.Snapshot.Begun)
+		s.Snapshot.Meta = map[int32]facts.Fact[[]facts.MetaProperties]{1: dirs}
 		broker := config.Node{Node: cluster.Node{ID: 1, Role: cluster.Broker}, Access: config.Access{Kind: config.Local}}
 		if storage, known := lookAt(t.Context(), broker, s).Storage[dir].Get(); !known || storage.Shared != c.shared {
 			t.Errorf("modes %v and %v: %+v, known %v", c.dir, c.log, storage, known)
