@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	migrations "migrator/internal/config"
 	"migrator/internal/phases/plan"
 )
 
@@ -65,6 +64,8 @@ func TestSudo_PreflightAgreesWithSudo(t *testing.T) {
 	requireHosts(t)
 	h := startSudoHost(t)
 
+	retire := h.migration.ZooKeeper.Retire
+	h.migration.ZooKeeper.Retire.Servers = nil // requiretty would affect their stop command too
 	const rule = "/usr/bin/systemctl start kafka"
 	for _, tt := range []struct{ sudoers, options, want string }{
 		{"kafka ALL=(root) PASSWD: " + rule, "", "requires a password"},
@@ -90,7 +91,7 @@ func TestSudo_PreflightAgreesWithSudo(t *testing.T) {
 		}
 	}
 
-	h.migration.Nodes[0].Software = []migrations.Software{{Version: "3.9.2"}} // adds the plan retire
+	h.migration.ZooKeeper.Retire = retire
 	h.expectHazards(nil)
 	h.sh("sed -i /zookeeper/d /etc/sudoers.d/migrator")
 	h.expectHazards(map[string]string{"MIG473": "does not allow it"})
