@@ -44,11 +44,23 @@ func TestClientProperties_AreSufficient(t *testing.T) {
 				t.Errorf("preflight reports blocking findings with the client properties file:\n%s", output)
 			}
 			if s.yaml.ControllerProtocol == "SASL_SSL" {
+				s.yaml.CanaryTopic = "without-acls"
+				checkMistypedAdminPassword(t, writeFile(t, c.MigrationsYAML(s.yaml)), s.client)
 				s.yaml.Kafka = nil
 				s.yaml.Quorum = append(s.yaml.Quorum, fmt.Sprintf("tls: {ca: %q}", filepath.Join(filepath.Dir(s.client), "ca.pem")))
 				checkMissingLoginFinding(t, writeFile(t, c.MigrationsYAML(s.yaml)))
 			}
 		})
+	}
+}
+
+func checkMistypedAdminPassword(t *testing.T, config, client string) {
+	t.Helper()
+	mistyped := filepath.Join(t.TempDir(), "admin.properties")
+	write(t, mistyped, strings.ReplaceAll(read(t, client), password("migrator"), "mistyped"))
+	exit, out, errs := runMigrator(t.Context(), t, "grant", "--config", config, "--command-config", mistyped, "--yes")
+	if exit != 3 {
+		t.Errorf("with a mistyped password, grant exits %d:\n%s%s", exit, out, errs)
 	}
 }
 
