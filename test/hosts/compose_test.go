@@ -111,7 +111,7 @@ func TestCompose_BitnamiWithAliasesAndSASL(t *testing.T) {
 	}
 	m.startServiceInContainer()
 	m.until("the finding is overridden", 5*time.Minute, func() bool {
-		_, err := m.cli("gate", "override", "payments", "--gate", gates.PreflightUse, "--reason", "only the containers reach that port")
+		_, err := m.tryMigrator("gate", "override", "payments", "--gate", gates.PreflightUse, "--reason", "only the containers reach that port")
 		return err == nil
 	})
 	m.drive(15*time.Minute, atRest(cluster.Load))
