@@ -86,8 +86,7 @@ func (w *Watch) Dismiss(subjects map[string]bool) {
 		w.incidents[key] = i
 		for s := range w.apps[i.Application].steadyStreams {
 			if s.stopped && !i.Rewound {
-				s.endRun()
-				s.dismissed = true
+				s.steady, s.stopped, s.dismissed = false, false, true
 			}
 		}
 	}
@@ -126,8 +125,10 @@ func (w *Watch) summarize() {
 			// The overridden partitions of an earlier incident keep a later one from ending.
 			i.Dismissed, i.Ended = i.Dismissed || dismissed[i.Application], !dismissed[i.Application]
 		}
+		_, steady := confirmed[i.Application]
+		i.Unwatched = i.Ended && !steady
 		w.incidents[key], out.Incidents, counted[i.Application] = i, append(out.Incidents, i), true
-		if _, steady := confirmed[i.Application]; !steady && i.Dismissed { // the operator has decided to do without it
+		if !steady && i.Dismissed { // the operator has decided to do without it
 			confirmed[i.Application] = w.last
 		}
 	}

@@ -123,13 +123,14 @@ func (s *stream) move(r reading) {
 	s.records += r.offset - s.offset
 	s.earlier, s.offset, s.endAtMove = s.offset, r.offset, r.end
 	s.movedAt, s.okAt, s.confirmed, s.proven = r.at, r.at, r.previous, r.previous
+	// An override accepts one stop, and not the next one.
+	s.steady = s.steady || s.dismissed || s.hasProvenSteady(r)
 	s.stall, s.idle, s.stopped, s.dismissed = 0, 0, false, false
-	s.steady = s.steady || s.hasProvenSteady(r)
 }
 
 // pausedByItself is false for an outage, and for the rebalance at a restart.
 func (s *stream) pausedByItself(r reading) bool {
-	if s.stopped {
+	if s.stopped || s.dismissed {
 		return !r.disturbed && s.stall < Aftermath
 	}
 	return r.ofTopic || !s.steady || !r.disturbed
@@ -148,7 +149,7 @@ func (s *stream) wait(r reading) outcome {
 	}
 	s.stall += r.span
 	switch {
-	case !s.steady && s.stall > steadyGap:
+	case !s.steady && !s.dismissed && s.stall > steadyGap:
 		s.endRun()
 	case s.steady && s.stall >= s.stallLimit(r):
 		return stalled

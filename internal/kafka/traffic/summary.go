@@ -46,6 +46,8 @@ type Incident struct {
 	// Ended is set when the application continues or is deleted, and Dismissed by an override.
 	Ended     bool `json:"ended,omitempty"`
 	Dismissed bool `json:"dismissed,omitempty"`
+	// Unwatched is set if the application has continued, but is not steady, so that another stop would go unnoticed.
+	Unwatched bool `json:"unwatched,omitempty"`
 	// After is the disturbance that preceded it, if any.
 	After Disturbance `json:"after,omitzero"`
 	// Broker is set if After restarted the preferred leader of all affected partitions.
