@@ -3,6 +3,7 @@ package phases
 import (
 	"slices"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -38,6 +39,9 @@ func EffectiveConfigs(s record.State, step plan.Step, snap facts.Snapshot, conte
 		if keys, err := configgen.Rewritten(startedWith(s, snap, *a.Node, contents), after); err == nil {
 			rewritten[*a.Node] = keys
 		}
+	}
+	for _, d := range step.Diffs { // no gate has checked these edits, so those that can lose records still hold the plan
+		rewritten[d.Node] = append(rewritten[d.Node], lists.Without(d.Edited, gates.ImportantKeys())...)
 	}
 	return gates.NewEffectiveConfig(reported, rewritten)
 }

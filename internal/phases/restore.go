@@ -130,13 +130,18 @@ func blockAfterRestoration(d Decision, s record.State, in Situation) Decision {
 	if !r.Complete {
 		headline, state = "The restoration of "+names+" was ended early.", "The step's changes may be partly undone"
 	}
-	cause := r.Why
+	retry, cause := cmdline.For(in.Migration, "migrator retry").Code(), r.Why
+	if r.Repaired { // its error is over, and the change was not the only cause
+		headline = humanize.Capitalize(names) + humanize.Plural(len(r.Nodes), " runs", " run") + " again, but the step is still to be done."
+		return Decision{Verb: Block, Blocked: blocking(record.Blocked{Step: r.Step, Restored: r.Nodes, What: headline + " " + state,
+			ToDo: "run " + retry + " to repeat the step", Action: "Run " + retry + " to repeat the step."}, headline, state)}
+	}
 	if r.Logged != "" { // it is the root cause, which a fatal line usually omits
 		cause = fmt.Sprintf("its server log has the error “%s”", sanitize.Line(r.Logged))
 	}
 	why := strings.TrimPrefix(humanize.Sentences(cause, state), ". ")
 	return Decision{Verb: Block, Blocked: blocking(record.Blocked{Step: r.Step, Restored: r.Nodes, What: headline + " " + humanize.Capitalize(why),
-		ToDo: "fix the cause, then run " + cmdline.For(in.Migration, "migrator retry").Code() + " to repeat the step"}, headline, why)}
+		ToDo: "fix the cause, then run " + retry + " to repeat the step"}, headline, why)}
 }
 
 // admissionGates leaves out the gates that protect a serving node if a restoration finds its nodes down.

@@ -33,6 +33,7 @@ func (e *evaluator) makeOffer() offer {
 		return offer{why: "the exit gates of the current phase do not pass"}
 	}
 	in := planner.Inputs{Migration: e.rec.live, Snapshot: e.Snapshot, ClusterID: e.rec.state.ClusterID, Attempt: e.rec.state.Attempt, Plan: next,
+		Stored:  e.deps.Blobs.Get,
 		Located: e.Located.Phase, DrillsPassed: e.rec.state.PassedDrills(e.cfg.Drill.Counted(next.To)),
 		Hooked: e.rec.state.HookedNodes(), Took: e.rec.state.TookSeconds(), Nodes: e.rec.state.Nodes, Memo: &e.memo}
 	built, err := planner.Build(in)

@@ -204,19 +204,19 @@ func abbreviateValue(value string) string {
 	return strings.ToValidUTF8(value[:valuePrefixLength], "") + "... sha256 " + hex.EncodeToString(sum[:8])
 }
 
-// importantKeys returns the configs whose loss can delete records or fail writes, most harmful
+// ImportantKeys returns the configs whose loss can delete records or fail writes, most harmful
 // first.
-func importantKeys() []string {
+func ImportantKeys() []string {
 	return []string{"log.retention.ms", "log.retention.bytes", "log.cleanup.policy", "min.insync.replicas", "unclean.leader.election.enable", "message.max.bytes"}
 }
 
 // byImportance sorts the changes that can lose records first.
 func byImportance(a, b configChange) int {
 	rank := func(c configChange) int {
-		if i := slices.Index(importantKeys(), c.key); i >= 0 {
+		if i := slices.Index(ImportantKeys(), c.key); i >= 0 {
 			return i
 		}
-		return len(importantKeys())
+		return len(ImportantKeys())
 	}
 	return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.key, b.key), cmp.Compare(a.before, b.before), cmp.Compare(a.after, b.after))
 }

@@ -17,8 +17,8 @@ var runningGate = aboutBatch("node", safety(Running, "MIG151", "The processes of
 	"is not running.", judgeRunning))
 
 func judgeRunning(l *look) {
-	l.todo = advice{"The node was started, but its process has exited.",
-		"Check its server log; the previous properties file is kept next to the new one. Fix the cause and run " + cmdline.For(l.migration(), "migrator retry").Code() + " to start the node again, or revert."}
+	l.todo = advice{"It has not been started yet, or its process has exited.",
+		"If it was started, check its server log; the previous properties file is kept next to the new one. Fix the cause and run " + cmdline.For(l.migration(), "migrator retry").Code() + " to start the node again, or revert."}
 	if !l.needStep() {
 		return
 	}

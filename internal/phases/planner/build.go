@@ -34,6 +34,7 @@ type Inputs struct {
 	Hooked       []int32                     // nodes whose hook before_node ran and whose after_node is still owed
 	Took         map[plan.StepKind][]float64 // seconds, measured in this migration
 	Nodes        record.Nodes                // as the journal has them
+	Stored       Contents                    // the files that Nodes refers to; nil without a journal
 	Memo         *Memo                       // of earlier plans of this migration
 }
 
@@ -63,6 +64,7 @@ func Build(in Inputs) (Built, error) {
 	if in.Plan.Name == string(cluster.Load) && len(b.Steps) > 0 {
 		b.Steps[0].Warnings = append(b.Steps[0].Warnings, b.monitoringWarnings()...)
 	}
+	b.noteEdits()
 	b.Freeze()
 	b.keepFiles()
 	p, err := b.Sealed()

@@ -15,6 +15,8 @@ type Restored struct {
 	Logged string // see Outcome
 	// Complete is false if the restoration was ended early.
 	Complete bool
+	// Repaired is true if the previous state failed too, until an operator had fixed the cause.
+	Repaired bool
 	// Reported is true once the plan has been blocked for it.
 	Reported bool
 }
@@ -72,7 +74,7 @@ func (s *State) endRestoration(complete bool) {
 	held, run := *s.Suspended, *s.Suspended.Run
 	nodes := slices.Concat(State{Run: &run}.RestoredNodes(), s.Run.Plan.Restarts)
 	slices.Sort(nodes)
-	run.Restored = &Restored{Step: run.Open, Nodes: nodes, Logged: s.Run.Logged, Complete: complete}
+	run.Restored = &Restored{Step: run.Open, Nodes: nodes, Logged: s.Run.Logged, Complete: complete, Repaired: complete && s.Run.Revived}
 	if held.Blocked != nil {
 		run.Restored.Why = held.Blocked.Why
 	}

@@ -39,6 +39,7 @@ func (s *State) retried(e Event) error {
 		s.entrustAgain()
 	}
 	for _, a := range again {
+		s.Run.Revived = s.Run.Revived || r.Why == ""
 		s.Run.Actions[a.ID] = s.Run.Actions[a.ID].exited(r.Why)
 	}
 	return nil

@@ -90,6 +90,8 @@ type Run struct {
 	Restored *Restored
 	// RetriedAt is the time of the last retry.
 	RetriedAt time.Time
+	// Revived is set once an operator has had a node of this plan started again.
+	Revived bool
 	// Logged is the first Outcome.Logged of the plan.
 	Logged string
 	// Loads are those of the finished adaptive batches.

@@ -98,7 +98,7 @@ func TestDataDirectoryOf9467a68b_ContinuesWithoutANewApproval(t *testing.T) {
 	}
 }
 
-// stopAfterProtectedStop wrote the fixture of 03f81d5c. The second stop of hybrid has a connection limit.
+// stopAfterProtectedStop wrote the fixtures of 03f81d5c and 6176c55a. The second stop of hybrid has a connection limit.
 func stopAfterProtectedStop(t *testing.T, dir string) *simcluster.Cluster {
 	t.Helper()
 	topics := []simcluster.Topic{{Name: "clicks", Partitions: 6, Replicas: 3, MinISR: 2}}
@@ -110,14 +110,20 @@ func stopAfterProtectedStop(t *testing.T, dir string) *simcluster.Cluster {
 	return sim
 }
 
-func TestDataDirectoryOfFormat3_ContinuesAfterAProtectedStop(t *testing.T) {
+func TestDataDirectoryOfFormats3And4_ContinuesAfterAProtectedStop(t *testing.T) {
 	t.Parallel()
+	for _, commit := range []string{"03f81d5c", "6176c55a"} {
+		continuesAfterAProtectedStop(t, commit)
+	}
+}
+
+func continuesAfterAProtectedStop(t *testing.T, commit string) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := stopAfterProtectedStop(t, t.TempDir())
 		sim.ForgetJournal()
 		time.Sleep(time.Hour) // virtual: past the fixture's last entry
 
-		dir := unpackFixture(t, "03f81d5c", "hybrid")
+		dir := unpackFixture(t, commit, "hybrid")
 		if ran, offered := runUntilOffer(t, sim, dir); !slices.Equal(ran, []string{"hybrid"}) || offered != "dual-write" {
 			t.Fatalf("the plans %q ran before the offer of %s", ran, offered)
 		}

@@ -71,7 +71,7 @@ func serveUntilEvenBlocked(t *testing.T, sim *simcluster.Cluster, dir string, re
 	for deadline := time.Now().Add(time.Hour); ; <-changes {
 		st := m.Status()
 		if time.Now().After(deadline) {
-			t.Fatalf("%s: %s", st.RunStatus, st.Headline)
+			t.Fatalf("%s: %s", st.RunStatus, st.Story.Headline)
 		}
 		if react(m, st) {
 			return st
@@ -157,7 +157,7 @@ func TestReleasedDataDirectory_OffersItsOutdatedScheduledPlanAgain(t *testing.T)
 		dir := unpackFixture(t, "ad08a1c9", "scheduled")
 		next := serveUntil(t, sim, dir, func(_ *orchestrate.Machine, st status.Status) bool {
 			if st.Step != nil {
-				t.Fatalf("a plan started without its approval: %s", st.Headline)
+				t.Fatalf("a plan started without its approval: %s", st.Story.Headline)
 			}
 			return st.RunStatus == status.NeedsApproval
 		})
@@ -191,7 +191,7 @@ func resumeToTheEnd(t *testing.T, sim *simcluster.Cluster, dir, running string) 
 	serveUntil(t, sim, dir, func(m *orchestrate.Machine, st status.Status) bool {
 		if first {
 			if first = false; st.Plan == nil || st.Plan.Name != running || !st.Plan.Running {
-				t.Fatalf("the plan %s is not running: %s", running, st.Headline)
+				t.Fatalf("the plan %s is not running: %s", running, st.Story.Headline)
 			}
 			if err := m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Resume, Actor: "alice"}); err != nil {
 				t.Fatal(err)

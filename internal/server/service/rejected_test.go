@@ -21,8 +21,8 @@ func TestOpen_AfterARejectedFileHoldsScheduledPlansUntilAReload(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(2 * time.Minute)
-		if now := m.Status(); now.Scheduled == nil || !slices.Contains(now.Unapplied, rejectedNote) {
-			t.Fatalf("the plan is not held: %s, %q", now.Detail, now.Unapplied)
+		if now := m.Status(); now.Scheduled == nil || !slices.Contains(now.Reminders(status.ConfigUnapplied), rejectedNote) {
+			t.Fatalf("the plan is not held: %s, %q", now.Detail, now.Reminders(status.ConfigUnapplied))
 		}
 		if _, err := s.Reload(file); err != nil {
 			t.Fatal(err)

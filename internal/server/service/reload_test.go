@@ -61,7 +61,7 @@ func await(t *testing.T, s *Service, name string, holds func(status.Status) bool
 		select {
 		case <-news:
 		case <-limit:
-			t.Fatalf("%s: %s", name, m.Status().Headline)
+			t.Fatalf("%s: %s", name, m.Status().Story.Headline)
 		}
 	}
 }
@@ -102,7 +102,7 @@ func TestMirror_IsReportedWhileBehindAndItsTakeoverEndsTheService(t *testing.T) 
 	s, ended := runSimulated(t, Options{File: config.File{Migrations: []config.Migration{simulated("a")}}, DataDir: t.TempDir(), Mirror: dir})
 	await(t, s, "a", needsApproval)
 	behind := func(s status.Status) bool {
-		return slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == status.MirrorBehind })
+		return slices.ContainsFunc(s.Conditions(), func(c status.Condition) bool { return c.ID == status.MirrorBehind })
 	}
 	if err := os.Rename(dir, dir+".away"); err != nil {
 		t.Fatal(err)

@@ -78,7 +78,9 @@ func restarting(s status.Status) bool {
 }
 
 func names(text string) func(status.Status) bool {
-	return func(s status.Status) bool { return strings.Contains(strings.Join(s.Unapplied, ""), text) }
+	return func(s status.Status) bool {
+		return strings.Contains(strings.Join(s.Reminders(status.ConfigUnapplied), ""), text)
+	}
 }
 
 func TestReload_WaitsForTheEndOfARestart(t *testing.T) {
@@ -89,7 +91,7 @@ func TestReload_WaitsForTheEndOfARestart(t *testing.T) {
 		if s := r.until(r.applied); s.Plan.Name != "load" || restarting(s) && s.Step.ID == step {
 			r.t.Errorf("applied in the plan %s, at: %s", s.Plan.Name, s.Detail)
 		}
-		r.until(func(s status.Status) bool { return len(s.Unapplied) == 0 })
+		r.until(func(s status.Status) bool { return len(s.Reminders(status.ConfigUnapplied)) == 0 })
 	})
 }
 
@@ -103,7 +105,7 @@ func TestReload_DoesNotCancelTheRunningPlan(t *testing.T) {
 		})
 		r.until(names("after the running plan"))
 		if s := r.until(needsApproval); !r.applied(s) || s.Plan.Name != "hybrid" {
-			r.t.Errorf("the plan %s is offered, with %v", s.Plan.Name, s.Unapplied)
+			r.t.Errorf("the plan %s is offered, with %v", s.Plan.Name, s.Reminders(status.ConfigUnapplied))
 		}
 	})
 }

@@ -138,7 +138,7 @@ func TestFirstReleaseJournal_EveryPlanResumes(t *testing.T) {
 		s := start(t, dir, name)
 		m, _ := s.Machine(name)
 		if st := m.Status(); st.Plan == nil || !st.Plan.Running || st.Plan.Phase != phase || st.Step == nil {
-			t.Errorf("plan %s did not resume: %s, plan %+v", phase, st.Headline, st.Plan)
+			t.Errorf("plan %s did not resume: %s, plan %+v", phase, st.Story.Headline, st.Plan)
 		}
 		if err := s.Close(); err != nil {
 			t.Fatal(err)
