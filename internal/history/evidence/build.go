@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -27,27 +28,26 @@ func Build(entries []journal.Entry, cfg config.Migration, ended ...record.Condit
 	if err != nil {
 		return Pack{}, err
 	}
-	for _, e := range events {
-		b.take(state, e)
-		b.retry = b.retry.after(state, e)
-		next, err := record.Apply(state, e)
+	for entry, err := range record.Replay(events) {
 		if err != nil {
 			return Pack{}, err
 		}
-		if state = next; state.Blocked == nil && !state.AwaitsRestoration() {
-			b.liftBlock(e)
+		b.take(entry.Before, entry.Event)
+		b.takeWrite(entry)
+		b.retry = b.retry.after(entry.Before, entry.Event)
+		if state = entry.After; state.Blocked == nil && !state.AwaitsRestoration() {
+			b.liftBlock(entry.Event)
+		}
+		if soak, drills := entry.Voids(); soak || drills {
+			b.pack.Voided = append(b.pack.Voided, Voided{At: entry.Time, Soak: soak, Drills: drills})
 		}
 		b.takeWindow(state.Window)
 	}
 	for _, c := range ended {
 		b.takeCondition(c)
 	}
-	list, err := writes(entries)
-	if err != nil {
-		return Pack{}, err
-	}
 	b.pack.Brokers, b.pack.KafkaVersions = cluster.IDs(cfg.Inventory().Brokers), versions(state, cfg)
-	return b.finish(state, list), nil
+	return b.finish(state), nil
 }
 
 func waivers(cfg config.Migration) []Waiver {
@@ -64,6 +64,7 @@ type builder struct {
 	retry         retry
 	conditions    []record.Condition
 	interruptions []Interruption
+	files         []FileSums
 	pack          Pack
 	// canary has every run's newest figures: the fold forgets those of earlier attempts.
 	canary map[string]record.Canary
@@ -162,7 +163,7 @@ func (b *builder) liftBlock(e record.Event) {
 }
 
 // finish adds what only the whole fold tells.
-func (b *builder) finish(s record.State, files []FileSums) Pack {
+func (b *builder) finish(s record.State) Pack {
 	p := b.pack
 	p.ClusterID, p.Attempt = s.ClusterID, s.Attempt
 	if !s.Started.IsZero() {
@@ -175,7 +176,8 @@ func (b *builder) finish(s record.State, files []FileSums) Pack {
 		}
 	}
 	p.Rolls = rolls(p.Steps)
-	p.Files, p.Incidents = files, incidents(b.conditions, p.Blocked)
+	p.Files, p.Incidents = append([]FileSums{}, b.files...), incidents(b.conditions, p.Blocked)
+	slices.SortStableFunc(p.Files, func(a, b FileSums) int { return cmp.Compare(a.Node, b.Node) })
 	p.Canary = record.State{Canary: b.canary}.CanaryTotals().Shown()
 	return p
 }

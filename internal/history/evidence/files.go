@@ -12,7 +12,6 @@ import (
 
 	"migrator/internal/configgen"
 	"migrator/internal/datadir/journal"
-	"migrator/internal/datadir/schema"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -90,40 +89,18 @@ func propertiesFiles(list []FileSums, fetch func(string) ([]byte, error)) ([]Fil
 	return out, nil
 }
 
-// writes are the files as they were before the first plan that wrote them, and
-// as the last finished write left them.
-func writes(entries []journal.Entry) ([]FileSums, error) {
-	out := []FileSums{}
-	var now, suspended plan.Plan
-	for _, e := range entries {
-		event, err := schema.Decode(e)
-		if err != nil {
-			return nil, err
-		}
-		body := event.Body
-		switch kind := event.Kind; {
-		case body.Approved != nil:
-			now, suspended = body.Approved.Plan, now
-		case now.Is(plan.NodeRole) && (kind == record.KindPlanDone || kind == record.KindPlanVoid):
-			now = suspended
-		case body.Opened != nil:
-			now, _ = now.Join(body.Opened.Step, body.Opened.With) // the replay checks the entry
-		}
-		if body.Outcome == nil || !body.Outcome.OK {
-			continue
-		}
-		step, ok := now.Step(body.Outcome.Step)
-		if !ok {
-			continue
-		}
-		for _, a := range step.Actions {
-			if a.ID == body.Outcome.Action && a.Kind == plan.Write && a.Node != nil {
-				out = written(out, a)
-			}
+// takeWrite notes each properties file, with its content before the first write and after the last one.
+func (b *builder) takeWrite(entry record.Transition) {
+	outcome := entry.Body.Outcome
+	if outcome == nil || !outcome.OK {
+		return
+	}
+	step, _ := entry.Plan().Step(outcome.Step)
+	for _, a := range step.Actions {
+		if a.ID == outcome.Action && a.Kind == plan.Write && a.Node != nil {
+			b.files = written(b.files, a)
 		}
 	}
-	slices.SortFunc(out, func(a, b FileSums) int { return int(a.Node) - int(b.Node) })
-	return out, nil
 }
 
 func written(list []FileSums, a plan.Action) []FileSums {

@@ -28,6 +28,7 @@ type Pack struct {
 	Rolls        []Roll     `json:"rolls"`
 	Windows      []Window   `json:"controllerless_windows"`
 	Drill        Drill      `json:"drill"`
+	Voided       []Voided   `json:"voided,omitempty"`
 	Soak         *Soak      `json:"soak"`
 	Canary       facts.Felt `json:"canary"`
 	// Applications is nil if none was watched.
@@ -143,6 +144,13 @@ type Drill struct {
 	Runs  []facts.Drill `json:"runs"`
 	// LoadCounts is set if finalize accepts the drills of load.
 	LoadCounts bool `json:"load_counts,omitempty"`
+}
+
+// Voided is the end of a revert, or an adoption, after which earlier results no longer count for finalize.
+type Voided struct {
+	At     time.Time `json:"at"`
+	Soak   bool      `json:"soak"`
+	Drills bool      `json:"drills"`
 }
 
 // Soak is the last state of the soak clock.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -27,8 +28,9 @@ func TestWrites_IncludeAJoinedStepOfAResumedPlan(t *testing.T) {
 	add(record.KindApproved, record.Body{Approved: &record.Approved{Plan: plan.Plan{Member: &plan.Member{}}}})
 	add(record.KindPlanDone, record.Body{})
 	add(record.KindOpened, record.Body{Opened: &record.Opened{Step: "0", With: []string{"1"}}})
+	add(record.KindIntent, record.Body{Intent: &record.Intent{Step: "0", Action: "write-1"}})
 	add(record.KindOutcome, record.Body{Outcome: &record.Outcome{Step: "0", Action: "write-1", OK: true}})
-	if files, err := writes(entries); err != nil || len(files) != 1 || files[0].Node != 1 {
-		t.Errorf("%+v, %v", files, err)
+	if pack, err := Build(entries, config.Migration{}); err != nil || len(pack.Files) != 1 || pack.Files[0].Node != 1 {
+		t.Errorf("%+v, %v", pack.Files, err)
 	}
 }

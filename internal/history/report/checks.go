@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/history/evidence"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -125,7 +127,7 @@ func overridden(p evidence.Pack, gate string, attempt int) bool {
 }
 
 func soakCheck(p evidence.Pack) check {
-	c := check{neutral, "The dual-write soak was completed", notRun}
+	c := check{neutral, "The dual-write soak was completed", voidedOrNotRun(p, func(v evidence.Voided) bool { return v.Soak })}
 	if s := p.Soak; s != nil && s.Phase == cluster.DualWrite {
 		if c.Detail = seconds(min(s.ElapsedSeconds, s.RequiredSeconds)) + " of " + seconds(s.RequiredSeconds); s.ElapsedSeconds >= s.RequiredSeconds {
 			c.Tone = good
@@ -136,13 +138,8 @@ func soakCheck(p evidence.Pack) check {
 
 // drillsOf leaves out the ZooKeeper-mode baseline, and drills that a revert has voided.
 func drillsOf(p evidence.Pack) []facts.Drill {
-	return slices.DeleteFunc(slices.Clone(p.Drill.Runs), func(d facts.Drill) bool {
-		return d.Baseline || slices.ContainsFunc(p.Plans[:max(len(p.Plans)-1, 0)], func(plan evidence.Plan) bool { return revertsMigration(plan) && plan.ApprovedAt.After(d.At) })
-	})
-}
-
-func revertsMigration(p evidence.Plan) bool {
-	return p.Name == "back-to-initial" || p.Name == "back-to-load"
+	since := lastVoided(p, voidsDrills)
+	return lists.Filter(p.Drill.Runs, func(d facts.Drill) bool { return !d.Baseline && !d.At.Before(since) })
 }
 
 // drillCheck goes by the last drill of each kind.
@@ -166,7 +163,7 @@ func drillCheck(p evidence.Pack) check {
 		}
 	}
 	if c.Detail = strings.Join(details, ", "); len(drills) == 0 || len(details) == 0 {
-		c.Tone, c.Detail = neutral, notRun
+		c.Tone, c.Detail = neutral, voidedOrNotRun(p, voidsDrills)
 	}
 	return c
 }
@@ -245,3 +242,20 @@ func applicationsCheck(s traffic.Summary) check {
 	}
 	return c
 }
+
+// lastVoided is the zero time if no result was voided.
+func lastVoided(p evidence.Pack, matches func(evidence.Voided) bool) (last time.Time) {
+	for _, v := range lists.Filter(p.Voided, matches) {
+		last = v.At
+	}
+	return last
+}
+
+func voidedOrNotRun(p evidence.Pack, matches func(evidence.Voided) bool) string {
+	if last := lastVoided(p, matches); !last.IsZero() {
+		return "voided at " + at(last)
+	}
+	return notRun
+}
+
+func voidsDrills(v evidence.Voided) bool { return v.Drills }

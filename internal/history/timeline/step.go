@@ -28,7 +28,6 @@ func (t *builder) step(e record.Event) {
 	b := e.Body
 	switch e.Kind {
 	case record.KindOpened:
-		t.plan, _ = t.plan.Join(e.Body.Opened.Step, e.Body.Opened.With) // without its plan, the step is shown by its ID
 		t.beginStep(e, b.Opened.Step)
 	case record.KindIntent:
 		if t.open == nil { // a retried step gets a new line

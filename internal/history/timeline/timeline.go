@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/traffic"
@@ -51,9 +52,9 @@ type Event struct {
 // builder replays journal entries into events.
 type builder struct {
 	events    []Event
-	plan      plan.Plan
+	plan      plan.Plan // of the current entry
 	open      *step
-	suspended *builder // saves plan and open while a single-broker plan runs
+	suspended *step // the open step while a single-broker plan runs
 	soak      soak
 	running   string // see Event.Plan
 	approvals int
@@ -64,11 +65,15 @@ type builder struct {
 // List converts journal entries to events, oldest first.
 func List(events []record.Event) []Event {
 	t := &builder{}
-	for _, e := range events {
-		t.applyEntry(e)
-		if saved := t.suspended; saved != nil && (e.Kind == record.KindPlanDone || e.Kind == record.KindPlanVoid) {
-			t.plan, t.open, t.running, t.suspended = saved.plan, saved.open, saved.running, nil
-			t.events[len(t.events)-1].Plan = t.running
+	for entry := range record.Replay(events) {
+		t.plan, t.running = entry.Plan(), runningPlan(entry.After)
+		t.applyEntry(entry.Event)
+		if entry.EndsPlan() && t.plan.Is(plan.NodeRole) {
+			t.open, t.suspended = t.suspended, nil
+		}
+		if soak, drills := entry.Voids(); soak || drills {
+			voided := lists.Join(" and ", map[bool]string{true: "the soak"}[soak], map[bool]string{true: "the failover drills"}[drills])
+			t.addEvent(entry.Event, Said, "", "voided %s", voided)
 		}
 	}
 	return slices.DeleteFunc(t.events, func(e Event) bool { return e.quiet && e.End != Failed })
@@ -95,27 +100,22 @@ func (t *builder) applyEntry(e record.Event) {
 	case record.KindMoved:
 		t.addEvent(e, Said, "", "the cluster entered the phase %s", b.Moved.To)
 	case record.KindApproved:
-		if t.suspended = nil; b.Approved.Plan.Is(plan.NodeRole) {
-			t.suspended, t.open = &builder{plan: t.plan, open: t.open, running: t.running}, nil
-		}
-		if t.plan = b.Approved.Plan; t.suspended == nil {
-			t.soak.started = false
-		}
-		if t.approvals, t.running = t.approvals+1, t.plan.Called(); t.plan.Revert {
-			t.running = "revert"
+		if t.approvals++; t.plan.Is(plan.NodeRole) {
+			t.suspended, t.open = cmp.Or(t.open, t.suspended), nil
+		} else {
+			t.suspended, t.soak.started = nil, false
 		}
 		t.addEvent(e, Said, "", "approved %s (digest %.8s)", planName(t.plan.Called()), t.plan.Digest)
 	case record.KindOpened, record.KindIntent, record.KindOutcome, record.KindStepDone:
 		t.step(e)
 	case record.KindPlanDone:
-		if t.running = ""; t.plan.Is(plan.CleanupRole) {
+		if t.plan.Is(plan.CleanupRole) {
 			t.addEvent(e, Done, "", "completed the cleanup after %s", planName(t.plan.Called()))
 			break
 		}
 		t.addEvent(e, Done, "", "completed %s", planName(t.plan.Called()))
 	case record.KindPlanVoid:
 		t.failStep("")
-		t.running = ""
 		t.addEvent(e, Failed, b.Plan.Why, "canceled %s", planName(t.plan.Called()))
 	case record.KindTraffic:
 		t.addRecoveredApplications(e)
@@ -253,3 +253,14 @@ func DescribeOverrideEnd(o record.OverrideEnded) string {
 
 // maxListedSubjects is the number of subjects that one line lists by name.
 const maxListedSubjects = 4
+
+func runningPlan(s record.State) string {
+	switch {
+	case s.Run == nil:
+		return ""
+	case s.Run.Plan.Revert:
+		return "revert"
+	default:
+		return s.Run.Plan.Called()
+	}
+}

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,19 +18,23 @@ import (
 // be understood is never guessed at.
 func Apply(s State, e Event) (State, error) {
 	next := s.clone()
-	next.Seq = e.Seq
-	if next.Started.IsZero() {
-		next.Started = e.Time
-	}
-	if err := next.apply(e); err != nil {
-		return s, fmt.Errorf("journal entry %d (%s): %w", e.Seq, e.Kind, err)
-	}
-	next.noteDecision(s, e)
-	next.notePlanResult(s, e)
-	if !next.UnusedApproval().Irreversible {
-		next.Watched = Soak{}
+	if err := next.advance(s, e); err != nil {
+		return s, err
 	}
 	return next, nil
+}
+
+func (s *State) advance(before State, e Event) error {
+	s.Seq, s.Started = e.Seq, cmp.Or(s.Started, e.Time)
+	if err := s.apply(e); err != nil {
+		return fmt.Errorf("journal entry %d (%s): %w", e.Seq, e.Kind, err)
+	}
+	s.noteDecision(before, e)
+	s.notePlanResult(before, e)
+	if !s.UnusedApproval().Irreversible {
+		s.Watched = Soak{}
+	}
+	return nil
 }
 
 func (s *State) apply(e Event) error {
