@@ -20,7 +20,10 @@ type Axis struct {
 }
 
 // Band is the time of one plan, as a part of a chart's width.
-type Band struct{ X, Width, Label, Took string }
+type Band struct {
+	X, Width, Label, Took string
+	Number                int // in the legend, because a narrow band has no room for its label
+}
 
 // Mark is a restart, a drill or a start of the service.
 type Mark struct{ Kind, X, Title string }
@@ -33,7 +36,7 @@ func newAxis(c series.Curves, spans []series.Span, page string) Axis {
 	a.scale = series.NewScale(clip(spans, *c.From, *c.Until))
 	for _, s := range a.scale {
 		if s.Name != "" {
-			a.Bands = append(a.Bands, Band{percent(s.X), percent(s.Width), s.Name, humanize.Span(s.Until.Sub(s.From))})
+			a.Bands = append(a.Bands, Band{percent(s.X), percent(s.Width), s.Name, humanize.Span(s.Until.Sub(s.From)), len(a.Bands) + 1})
 		}
 	}
 	for _, m := range c.Marks {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 )
@@ -25,6 +26,7 @@ const (
 type Banner struct {
 	Cause     string
 	Also      []string
+	Accepted  []string
 	Actions   []string
 	Reminders []string
 	// Later continues the list of actions, from the number Next.
@@ -59,6 +61,14 @@ func (b *budget) takePrefix(text, separator string) string {
 	return prefix.String()
 }
 
+// takeBeginning prefers whole sentences, so that no statement ends before its point.
+func (b *budget) takeBeginning(text string) string {
+	if sentences := b.takePrefix(text, ". "); sentences != "" || *b <= minCauseWords {
+		return strings.TrimSpace(sentences)
+	}
+	return sanitize.Truncate(text, len(strings.TrimRight(b.takePrefix(text, " "), " ,;:."))) // never within a command
+}
+
 // newBanner spends the words on the first action, the other problems, the cause and the later
 // actions, in that order. A long cause gets what is left.
 func newBanner(s status.Status) Banner {
@@ -68,6 +78,12 @@ func newBanner(s status.Status) Banner {
 	if s.Pausing {
 		left.take("Pause requested")
 	}
+	accepted, others := independentProblems(s)
+	for _, p := range accepted { // no other line says that a fault lasts
+		left.take(p.Title())
+		out.Accepted = append(out.Accepted, p.Headline)
+	}
+	reminders := s.Reminders()
 	showAction := func() bool {
 		fits := len(out.Later) > 0 && left.take(out.Later[0].Action)
 		if fits {
@@ -79,7 +95,6 @@ func newBanner(s status.Status) Banner {
 		left.take(readDetails)
 		out.Actions = []string{left.takePrefix(actions[0].Action, ". ") + readDetails}
 	}
-	others := independentProblems(s)
 	for _, p := range others {
 		if left.take("Also: " + p.Headline) {
 			out.Also = append(out.Also, p.Headline)
@@ -94,44 +109,48 @@ func newBanner(s status.Status) Banner {
 	for more := out.Next > 1; more; {
 		more = showAction()
 	}
-	if out.Cause != s.Story.Why && left > minCauseWords {
-		out.Cause = sanitize.Truncate(s.Story.Why, len(strings.TrimRight(left.takePrefix(s.Story.Why, " "), " ,;:."))) // never within a command
+	if out.Cause == "" {
+		out.Cause = left.takeBeginning(s.Story.Why)
 	}
-	if left.take(strings.Repeat("Reminder: ", len(s.Reminders)) + strings.Join(s.Reminders, " ")) {
-		out.Reminders = s.Reminders
+	if left.take(strings.Repeat("Reminder: ", len(reminders)) + strings.Join(reminders, " ")) {
+		out.Reminders = reminders
 	}
 	switch {
 	case len(others) > len(out.Also):
 		out.More = humanize.Count(len(others)-len(out.Also), "more problem", "more problems")
 	case len(actions) > len(out.Actions):
 		out.More = humanize.Count(len(actions)-len(out.Actions), "more action", "more actions")
-	case len(s.Reminders) > len(out.Reminders):
-		out.More = humanize.Count(len(s.Reminders), "reminder", "reminders")
+	case out.Cause != s.Story.Why:
+		out.More = "full cause"
+	case len(reminders) > len(out.Reminders):
+		out.More = humanize.Count(len(reminders), "reminder", "reminders")
 	}
 	return out
 }
 
 // independentProblems are those that follow from no problem before them.
-func independentProblems(s status.Status) (out []status.Problem) {
+func independentProblems(s status.Status) (accepted, open []status.Problem) {
 	lead, _ := s.Lead()
 	effects := slices.Clone(lead.Explains)
 	for _, p := range s.OtherProblems() {
-		if !p.Recovering && !slices.Contains(effects, p.ID) {
-			out = append(out, p)
+		if p.Accepted {
+			accepted = append(accepted, p)
+		} else if !p.Recovering && !slices.Contains(effects, p.ID) {
+			open = append(open, p)
 		}
 		effects = append(effects, p.Explains...)
 	}
-	return out
+	return accepted, open
 }
 
 // calm replaces the actions if there are none.
 func calm(s status.Status) string {
 	var text string
-	if p := s.Story.Progress; p != nil && s.Story.State == status.StoryWorking {
-		text = fmt.Sprintf("%d of %d %s done. ", p.Done, p.Of, p.Unit)
+	if p := s.Story.Progress; p != nil {
+		text = fmt.Sprintf("%d of %d %s done.", p.Done, p.Of, p.Unit)
 	}
-	if eta := s.ETASeconds; eta != nil && *eta >= 1 && s.Story.State == status.StoryWorking {
-		text += "About " + humanize.Span(status.Seconds(*eta)) + " left in this plan. "
+	if s.Story.State != status.StoryWorking {
+		return "No action needed."
 	}
-	return text + "No action needed."
+	return lists.Join(" ", text, humanize.Sentence(s.TimeLeft()), "No action needed.")
 }

@@ -36,7 +36,7 @@ func bannerButtons(s status.Status, remedies []NodeLink, linksNodes bool) (out [
 	out = slices.DeleteFunc(out, func(b Button) bool {
 		return slices.ContainsFunc(remedies, func(l NodeLink) bool { return l.URL == b.URL })
 	})
-	competes := len(remedies) > 0 || linksNodes || len(s.OtherProblems()) > 0
+	competes := len(remedies) > 0 || linksNodes || slices.ContainsFunc(s.OtherProblems(), func(p status.Problem) bool { return !p.Accepted })
 	if i := slices.IndexFunc(out, func(b Button) bool { return b.Primary }); i >= 0 {
 		out[i].Primary = out[i].Name == commands.Revert || !competes
 		for later := range out[i+1:] {
@@ -66,7 +66,7 @@ func button(s status.Status, c commands.Command) Button {
 	case commands.Override:
 		b.ID, b.URL, b.Fields = "override-"+c.On, overrideURL(s.Name, c.On), nil
 	case commands.Approve:
-		b.ID, b.URL, b.Fields, b.Primary = "review", "/plan"+query, nil, len(s.Problems) == 0
+		b.ID, b.URL, b.Fields, b.Primary = "review", "/plan"+query, nil, len(s.OpenProblems()) == 0
 		b.line = unlessProblem(cmdline.For(s.Name, "migrator advance"))
 	case commands.Abandon:
 		b.URL, b.Fields, b.line = "/abandon"+query, nil, cmdline.For(s.Name, "migrator migration abandon").String()
@@ -82,7 +82,7 @@ func button(s status.Status, c commands.Command) Button {
 	case commands.Retry:
 		b.Primary, b.line = true, unlessProblem(cmdline.For(s.Name, "migrator retry"))
 	default: // a pause is safe whatever the page shows, so it has no basis
-		if delete(b.Fields, "basis"); len(s.Problems) == 0 {
+		if delete(b.Fields, "basis"); len(s.OpenProblems()) == 0 {
 			b.line = cmdline.For(s.Name, "migrator pause").String()
 		}
 	}

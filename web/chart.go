@@ -26,6 +26,7 @@ type Chart struct {
 	Sign, Summary   string // the status icon and a one-line result
 	Curve           string // SVG path data
 	Grid            []Level
+	Bands           []Band
 	Limit           *Level
 	Rows            []Row
 }
@@ -47,7 +48,7 @@ type Row struct {
 
 func (t chartSpec) chart(c series.Curves, a Axis) Chart {
 	s := c.Of(t.name)
-	out := Chart{ID: string(t.name), Title: t.title, Note: t.note}
+	out := Chart{ID: string(t.name), Title: t.title, Note: t.note, Bands: a.Bands}
 	if s.Worst == nil {
 		return out
 	}

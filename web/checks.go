@@ -1,9 +1,11 @@
 package web
 
 import (
+	"maps"
 	"slices"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/facts"
@@ -63,7 +65,7 @@ func NewChecksPage(s status.Status, path, overriding string, survey facts.Fact[f
 		}
 		return row
 	}
-	for _, c := range s.Problems {
+	for _, c := range s.Faults() {
 		h := Hold{Problem: c, Nodes: nodeLinks(s, c.Nodes)}
 		for _, g := range s.Gates {
 			if g.Verdict != "pass" && !listed[g.Name] && slices.Contains(c.Gates, g.Name) {
@@ -71,12 +73,8 @@ func NewChecksPage(s status.Status, path, overriding string, survey facts.Fact[f
 				h.Checks = append(h.Checks, gateRow(g))
 			}
 		}
-		for _, name := range c.Hides {
-			listed[name] = true
-			if info, ok := gates.Describe(name); ok {
-				h.Hidden = append(h.Hidden, info.Title)
-			}
-		}
+		maps.Copy(listed, lists.Set(c.Hides))
+		h.Hidden = lists.Map(c.Hides, func(name string) string { return title(status.Gate{Name: name}) })
 		out.Holds = append(out.Holds, h)
 	}
 	var later []string
@@ -97,10 +95,7 @@ func NewChecksPage(s status.Status, path, overriding string, survey facts.Fact[f
 		out.Ahead = append(out.Ahead, Ahead{"After the next plan", later})
 	}
 	for _, a := range s.Ahead() {
-		needs := make([]string, 0, len(a.Gates))
-		for _, g := range a.Gates {
-			needs = append(needs, g.Title)
-		}
+		needs := lists.Map(a.Gates, func(g gates.Info) string { return g.Title })
 		out.Ahead = append(out.Ahead, Ahead{"For the plan " + catalog.Title(a.Plan), needs})
 	}
 	return out
@@ -112,7 +107,7 @@ func title(g status.Gate) string {
 	switch {
 	case !ok:
 		return g.Name
-	case g.Verdict == "fail" && !g.Pending:
+	case g.Verdict == "fail" && !g.Pending, g.Accepted:
 		return info.Fault
 	default:
 		return info.Title

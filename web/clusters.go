@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/engine/status/waves"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/quorum"
 )
 
@@ -181,12 +181,7 @@ func (p *ClusterListPage) AddKRaftClusters(reports []quorum.Report, now time.Tim
 }
 
 func clusterRow(s status.Status, now time.Time) Cluster {
-	up := 0
-	for _, n := range s.Nodes {
-		if n.Role == cluster.Broker && n.Mode != nil {
-			up++
-		}
-	}
+	up := lists.Count(brokersOf(s), responds)
 	return Cluster{Name: s.Name, State: stateClass(s), Word: stateWord(s), Story: s.Story.Headline, Lasts: stateAge(s, now),
 		Phase: phaseOf(s), BrokersUp: fmt.Sprintf("%d / %d", up, countBrokers(s)), Kafka: kafkaVersion(s), Ribbon: ribbon(s),
 		Canceled: s.Canceled,

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"net/url"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
 	"migrator/internal/engine/status/waves"
 	"migrator/internal/kafka/cluster"
@@ -59,28 +60,13 @@ func (f *Frame) ShowDelta(from string, delta *PlanDelta) {
 }
 
 // TabTitle begins with the state, so that a tab in the background shows it.
-func (f Frame) TabTitle() string {
-	if f.Word == "" {
-		return f.Title
-	}
-	return f.Word + " · " + f.Title
-}
+func (f Frame) TabTitle() string { return lists.Join(" · ", f.Word, f.Title) }
 
 // Icon is the tab's icon, in the color of the state.
-func (f Frame) Icon() string {
-	switch f.Tone {
-	case "critical", "blocked":
-		return "/static/icon-critical.svg"
-	case "needs-approval", "action-required":
-		return "/static/icon-attention.svg"
-	case "warning", "paused":
-		return "/static/icon-warning.svg"
-	case "finished":
-		return "/static/icon-finished.svg"
-	default:
-		return "/static/icon.svg"
-	}
-}
+func (f Frame) Icon() string { return "/static/icon" + tabIcons[f.Tone] + ".svg" }
+
+var tabIcons = map[string]string{"critical": "-critical", "blocked": "-critical", "needs-approval": "-attention",
+	"action-required": "-attention", "warning": "-warning", "paused": "-warning", "finished": "-finished"}
 
 // PageLink links to another page of the same migration.
 type PageLink struct {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/timeline"
 )
@@ -65,26 +66,16 @@ func byDay(name string, rows []timeline.Row) (days []Day) {
 			days = append(days, Day{Title: title})
 		}
 		l, last := line(name, row.Event), &days[len(days)-1]
-		for _, part := range row.Parts {
-			l.Parts = append(l.Parts, line(name, part))
-		}
+		l.Parts = lists.Map(row.Parts, func(part timeline.Event) Line { return line(name, part) })
 		last.Lines = append(last.Lines, l)
 	}
 	return days
 }
 
 func line(name string, a timeline.Event) Line {
-	l := Line{Event: a, Time: a.At.UTC().Format("15:04:05"), Raw: fmt.Sprintf("/api/v1/migrations/%s/journal?after=%d", url.PathEscape(name), a.Seq-1)}
-	switch a.End {
-	case timeline.Done:
-		l.Icon, l.Word = "✓", "done"
-	case timeline.Failed:
-		l.Icon, l.Word = "✗", "failed"
-	case timeline.Warned:
-		l.Icon, l.Word = "!", "warning"
-	case timeline.Running:
-		l.Icon, l.Word = "↻", "running"
-	case timeline.Said:
+	l := Line{Event: a, Time: a.At.UTC().Format("15:04:05"), Icon: icon(string(a.End)), Word: string(a.End),
+		Raw: fmt.Sprintf("/api/v1/migrations/%s/journal?after=%d", url.PathEscape(name), a.Seq-1)}
+	if a.End == timeline.Said {
 		l.Icon = "·"
 	}
 	return l

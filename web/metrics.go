@@ -6,7 +6,6 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 )
 
@@ -73,7 +72,7 @@ func applicationsCard(a status.Applications) Metric {
 	switch {
 	case len(a.Unresolved()) > 0:
 		card.Tone = "fail"
-	case a.Unknown == "" && a.Denied == 0 && a.Groups+a.Topics > 0:
+	case a.Working():
 		card.Tone = "pass"
 	}
 	return card
@@ -81,7 +80,8 @@ func applicationsCard(a status.Applications) Metric {
 
 // gateIs ignores a verdict that is normal for the current step.
 func gateIs(s status.Status, name, verdict string) bool {
-	return slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == name && g.Verdict == verdict && !g.Pending && !g.Later })
+	g := gateOf(s, name)
+	return g.Verdict == verdict && !g.Pending && !g.Later
 }
 
 // downButInSync is a failed broker that Kafka has not fenced yet.
@@ -100,12 +100,11 @@ func revertCard(s status.Status) RevertCard {
 
 // outdatedMetric reports whether a value may hide a fault. The metadata is outdated until dead brokers are fenced.
 func outdatedMetric(s status.Status, name series.Name, value float64) bool {
-	responds := func(n status.Node) bool { return n.Role == cluster.Broker && n.Mode != nil }
 	switch name {
 	case series.Offline:
-		return value == 0 && !slices.ContainsFunc(s.Nodes, responds)
+		return value == 0 && !slices.ContainsFunc(brokersOf(s), responds)
 	case series.OutOfSync:
-		return value == 0 && (!slices.ContainsFunc(s.Nodes, responds) || slices.ContainsFunc(s.Nodes, downButInSync))
+		return value == 0 && (!slices.ContainsFunc(brokersOf(s), responds) || slices.ContainsFunc(s.Nodes, downButInSync))
 	case series.Write:
 		return !s.Critical() && gateIs(s, gates.CanaryHealthy, "unknown")
 	default:
@@ -115,5 +114,7 @@ func outdatedMetric(s status.Status, name series.Name, value float64) bool {
 
 func offlineAsPlanned(s status.Status, offline float64) bool {
 	announced := offline > 0 && s.Step != nil && int(offline) <= len(s.Step.Impact)
-	return announced && !slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return p.ID == status.PartitionsOffline && !p.Recovering })
+	return announced && !s.Has(status.PartitionsOffline)
 }
+
+func responds(n status.Node) bool { return n.Mode != nil }

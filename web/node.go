@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
@@ -93,13 +94,5 @@ func commandsFor(id int32, st plan.Step) []Command {
 // notableLines returns the relevant log lines. The most severe come last, where they are easiest to
 // spot.
 func notableLines(l facts.Lines) []string {
-	out := slices.Clone(l.Notes)
-	if l.Fault != "" {
-		out = append(out, l.Fault)
-	}
-	out = slices.Compact(append(out, l.Fatal...))
-	for i := range out {
-		out[i] = sanitize.Line(out[i])
-	}
-	return out
+	return lists.Distinct(lists.Map(slices.Concat(l.Notes, []string{l.Fault}, l.Fatal), sanitize.Line))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
 )
 
@@ -36,41 +37,27 @@ func remedyLinks(s status.Status) (out []NodeLink) {
 
 // remedyLink is the dashboard's counterpart of the command that a problem offers, if it has one.
 func remedyLink(s status.Status, command status.Act) *NodeLink {
-	link := &NodeLink{Name: command.Label}
-	pages := map[string]string{"quorum": "/quorum", "gates": "/checks", "compare": "/checks", "journal": "/journal", "preflight": "/preflight"}
-	if page, ok := pages[command.Verb]; ok {
-		link.URL = page + "?name=" + url.QueryEscape(s.Name)
-		return link
-	}
-	if command.Verb == "accept" {
-		link.URL = overrideURL(s.Name, command.Gate)
-		return link
-	}
-	if command.Verb == "revert" {
-		link.URL = RevertURL(s.Name, command.To)
-		return link
-	}
+	query := "?name=" + url.QueryEscape(s.Name)
+	node, _ := lists.Find(s.Nodes, func(n status.Node) bool { return fmt.Sprint(n.ID) == command.Node })
+	target := map[string]string{
+		"quorum": "/quorum" + query, "gates": "/checks" + query, "compare": "/checks" + query, "journal": "/journal" + query,
+		"preflight": "/preflight" + query, "accept": overrideURL(s.Name, command.Gate), "revert": RevertURL(s.Name, command.To),
+		"file": node.Restore,
+	}[command.Verb]
 	if kind, ok := strings.CutPrefix(command.Verb, "node-"); ok {
-		link.URL = nodePlanURL(s.Name, kind, command.Node)
-		return link
+		target = nodePlanURL(s.Name, kind, command.Node)
 	}
-	for _, n := range s.Nodes {
-		if command.Verb == "file" && fmt.Sprint(n.ID) == command.Node {
-			link.URL = n.Restore
-			return link
-		}
+	if target == "" {
+		return nil
 	}
-	return nil
+	return &NodeLink{Name: command.Label, URL: target}
 }
 
 func nodeLinks(s status.Status, ids []int32) []NodeLink {
-	var out []NodeLink
-	for _, n := range s.Nodes {
-		if slices.Contains(ids, n.ID) && len(out) < maxNodeLinks {
-			out = append(out, NodeLink{n.ID, fmt.Sprintf("%s %d", n.Role, n.ID), nodeURL(s.Name, n.ID)})
-		}
-	}
-	return out
+	nodes := lists.Filter(s.Nodes, func(n status.Node) bool { return slices.Contains(ids, n.ID) })
+	return lists.Map(lists.First(nodes, maxNodeLinks), func(n status.Node) NodeLink {
+		return NodeLink{n.ID, fmt.Sprintf("%s %d", n.Role, n.ID), nodeURL(s.Name, n.ID)}
+	})
 }
 
 func nodeURL(name string, id int32) string {

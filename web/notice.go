@@ -3,6 +3,8 @@ package web
 import (
 	"cmp"
 	"net/url"
+
+	"migrator/internal/base/lists"
 )
 
 // Notice is the answer to a form that was rejected.
@@ -43,13 +45,8 @@ func (n *Notice) Entry(field string) Entry {
 }
 
 // Entries repeats what the operator has typed, because the page may no longer have the form.
-func (n *Notice) Entries() (out []Entry) {
-	for _, field := range []string{"at", "reason"} {
-		if e := n.Entry(field); e.Value != "" {
-			out = append(out, e)
-		}
-	}
-	return out
+func (n *Notice) Entries() []Entry {
+	return lists.Filter([]Entry{n.Entry("at"), n.Entry("reason")}, func(e Entry) bool { return e.Value != "" })
 }
 
 // Cleared reports a checkbox that a rejected submission has left out.

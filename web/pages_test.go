@@ -38,7 +38,8 @@ func waitingStatus() status.Status {
 	s.RunStatus, s.Plan, s.CommandTable = status.Waiting, nil, s.CommandTable[1:]
 	s.Gates[1].Later = true
 	s.Gates = append(s.Gates, status.Gate{Name: "no-offline-partition", Kind: "availability", Verdict: "pass", Accepted: true, Evidence: "old-0 is offline, accepted", Subjects: []string{"old-0"}})
-	s.Story = status.Story{State: status.StoryWaiting, Headline: "Broker 3 lags behind.", Why: "1 partition lacks a replica", ToDo: "Nothing yet.", Problem: "lagging"}
+	s.Story = status.Story{Since: s.Since, State: status.StoryWaiting,
+		Headline: "Broker 3 lags behind.", Why: "1 partition lacks a replica", ToDo: "Nothing yet.", Problem: "lagging"}
 	s.Problems = []status.Problem{{ID: "lagging", Headline: "Broker 3 lags behind.", Cause: "1 partition lacks a replica", Action: "Nothing yet.", Nodes: []int32{3}, Gates: []string{"isr-full"}, Hides: []string{"caught-up"}}}
 	return s
 }

@@ -106,7 +106,6 @@ func groupByRemedy(places []facts.Place) []Remedy {
 
 // isOverridden reports whether an override of the preflight availability gate includes the code.
 func isOverridden(s status.Status, code string) bool {
-	return slices.ContainsFunc(s.Gates, func(g status.Gate) bool {
-		return g.Name == gates.PreflightUse && g.Accepted && slices.Contains(g.Subjects, code)
-	})
+	g := gateOf(s, gates.PreflightUse)
+	return g.Accepted && slices.Contains(g.Subjects, code)
 }

@@ -3,6 +3,7 @@ package web
 import (
 	"fmt"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/catalog"
@@ -41,11 +42,7 @@ func ribbon(s status.Status) []Stop {
 
 // upgradeRibbon returns the progress indicator for a migration that includes Kafka upgrades.
 func upgradeRibbon(s status.Status) []Stop {
-	var out []Stop
-	for _, leg := range s.Journey {
-		out = append(out, newStop(s, leg.Plan, leg.State))
-	}
-	return out
+	return lists.Map(s.Journey, func(leg status.Leg) Stop { return newStop(s, leg.Plan, leg.State) })
 }
 
 func newStop(s status.Status, name, mark string) Stop {

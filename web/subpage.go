@@ -20,7 +20,7 @@ type Still struct {
 func (s *Still) Bar(why string) { s.Barred = why }
 
 func newSubpage(s status.Status, path string, notice *Notice, now time.Time) Still {
-	out := Still{Frame: NewFrame(s, path, notice), AsOf: "not polled yet", Stale: stale(s, now), Problems: s.Problems, Remedies: s.Remedies}
+	out := Still{Frame: NewFrame(s, path, notice), AsOf: "not polled yet", Stale: stale(s, now), Problems: s.Faults(), Remedies: s.Remedies}
 	if s.ObservedAt != nil {
 		out.AsOf = "as of " + s.ObservedAt.UTC().Format("15:04:05")
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 )
@@ -75,12 +76,8 @@ func nodeMap(s status.Status) NodeMap {
 		racks[n.Rack] = rack
 		out.Legend, out.Racked = countTile(out.Legend, t), out.Racked || n.Rack != ""
 	}
-	for _, z := range s.ZooKeeper {
-		out.Ensemble = append(out.Ensemble, zooKeeperTile(z))
-	}
-	for _, name := range slices.SortedFunc(maps.Keys(racks), byRackName) {
-		out.Racks = append(out.Racks, racks[name])
-	}
+	out.Ensemble = lists.Map(s.ZooKeeper, zooKeeperTile)
+	out.Racks = slices.SortedFunc(maps.Values(racks), func(a, b Rack) int { return byRackName(a.Name, b.Name) })
 	slices.SortFunc(out.Legend, func(a, b TileCount) int { return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Word, b.Word)) })
 	return out
 }
@@ -100,15 +97,7 @@ func countTile(counts []TileCount, t Tile) []TileCount {
 	return counts
 }
 
-func countBrokers(s status.Status) int {
-	count := 0
-	for _, n := range s.Nodes {
-		if n.Role == cluster.Broker {
-			count++
-		}
-	}
-	return count
-}
+func countBrokers(s status.Status) int { return len(brokersOf(s)) }
 
 // tileStyles has the mark and the CSS class of each state.
 var tileStyles = map[status.NodeState]struct{ mark, class string }{
@@ -153,4 +142,8 @@ func zooKeeperTile(z status.ZooKeeperServer) Tile {
 	default:
 		return Tile{Title: z.Address, Mark: "✗", State: "dead", Word: "not serving"}
 	}
+}
+
+func brokersOf(s status.Status) []status.Node {
+	return lists.Filter(s.Nodes, func(n status.Node) bool { return n.Role == cluster.Broker })
 }

@@ -26,12 +26,12 @@ func ParseTimeRange(query url.Values) (r TimeRange, err error) {
 		}
 	}
 	for name, field := range map[string]*time.Time{"from": &r.From, "until": &r.Until} {
-		text := query.Get(name)
-		if strings.Count(text, ":") == 1 { // seconds are optional
+		text := strings.Replace(strings.TrimSpace(query.Get(name)), " ", "T", 1) // as in the captions of the charts
+		if strings.Count(text, ":") == 1 {                                       // seconds are optional
 			text += ":00"
 		}
 		if *field, err = time.Parse(rangeLayout, text); err != nil && text != "" {
-			return r, fmt.Errorf("%s=%q is not a time in UTC such as 2027-01-09T22:00", name, query.Get(name))
+			return r, fmt.Errorf("%s=%q is not a time in UTC such as 2027-01-09 22:00", name, query.Get(name))
 		}
 	}
 	if !r.Until.IsZero() && r.Until.Before(r.From) {

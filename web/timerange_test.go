@@ -18,6 +18,12 @@ func TestTimeRange_RejectsBadInput(t *testing.T) {
 	}
 }
 
+func TestTimeRange_AcceptsTheFormatOfTheCaptions(t *testing.T) {
+	if r, err := ParseTimeRange(url.Values{"from": {formatTimestamp(now)}}); err != nil || !r.From.Equal(now) {
+		t.Errorf("%v, %v", r, err)
+	}
+}
+
 func TestCharts_ZoomIntoTheSelectedPart(t *testing.T) {
 	var r series.Recorder
 	for minute := range 60 {

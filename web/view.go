@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 	"strings"
@@ -142,7 +143,9 @@ func phaseOf(s status.Status) string {
 func gate(s status.Status, g status.Gate, now time.Time) Gate {
 	out := Gate{Gate: g, Of: s.Name, Title: title(g), Icon: icon(g.Verdict), Since: ago(g.Since, now),
 		Observed: ago(g.ObservedAt, now), Blocks: strings.Join(g.Blocks, ", ")}
-	if g.Pending {
+	if g.Accepted {
+		out.Verdict, out.Icon = "overridden", icon("warning")
+	} else if g.Pending {
 		out.Verdict, out.Icon, out.ToDo = "waiting", icon("running"), ""
 	} else if override := s.Command(commands.Override, g.Name); override.Possible {
 		out.Accept, out.Basis = cmdline.For(s.Name, "migrator gate override --gate %v", g.Name).String(), override.Basis
@@ -152,18 +155,6 @@ func gate(s status.Status, g status.Gate, now time.Time) Gate {
 
 // icon: the shape differs, not only the colour.
 func icon(verdict string) string {
-	switch verdict {
-	case "pass", "done":
-		return "✓"
-	case "fail", "failed":
-		return "✗"
-	case "unknown":
-		return "?"
-	case "running":
-		return "↻"
-	case "warning":
-		return "!"
-	default:
-		return "○"
-	}
+	icons := map[string]string{"pass": "✓", "done": "✓", "fail": "✗", "failed": "✗", "unknown": "?", "running": "↻", "warning": "!"}
+	return cmp.Or(icons[verdict], "○")
 }

@@ -35,7 +35,6 @@ func suggested(name commands.Name, label string) commands.Command {
 func asking() status.Status {
 	return status.Status{
 		Name: "payments", ClusterID: ptr("A43RsOKe"), Phase: ptr(cluster.DualWrite), PhaseComplete: true, RunStatus: status.NeedsApproval,
-		Headline: "phase dual-write: the plan finalize is ready and needs approval", Next: "`migrator advance payments` shows the plan and prompts for approval",
 		Since: before(90 * time.Second), ETASeconds: ptr(30.0), Attempt: 1, Seq: 142, ObservedAt: before(2 * time.Second),
 		CommandTable: commands.Table{suggested(commands.Approve, "Review the plan"), {Name: commands.Drill, Possible: true, Basis: "142"},
 			{Name: commands.Override, On: "isr-full", Possible: true, Basis: "142-0a1b2c3d"},
@@ -53,7 +52,8 @@ func asking() status.Status {
 		Revert: status.Revert{Availability: status.RevertAvailable, Possible: true, Why: "two rolls"},
 		Epochs: &status.Epochs{ZooKeeper: 6, KRaft: ptr(5), Margin: ptr(2)},
 		Canary: &facts.Felt{Sent: 100, Acked: 100, LongestStallMS: 310.5},
-		Story:  status.Story{State: status.StoryYourTurn, Headline: "Ready to finalize the migration. This cannot be reverted.", Why: "the soak and the failover drills have passed", ToDo: "Review the plan, then confirm it with the name of the migration."},
+		Story: status.Story{Since: before(90 * time.Second),
+			State: status.StoryYourTurn, Headline: "Ready to finalize the migration. This cannot be reverted.", Why: "the soak and the failover drills have passed", ToDo: "Review the plan, then confirm it with the name of the migration."},
 		Plan: &status.Plan{Name: "finalize", Phase: cluster.Finalize, Digest: "9c1b", Approval: true, Steps: []status.StepView{{State: "planned",
 			Step: plan.Step{ID: "roll-controller-3002", Kind: plan.Roll, Sentence: "restart controller 3002 in KRaft mode", Batch: []int32{3002}, Undo: "enable migration again", Expected: ptr(10.0),
 				Diffs: []plan.Diff{{Node: 3002, Path: "/etc/kafka/controller.properties", Unified: "-zookeeper.metadata.migration.enable=true\n", Reasons: []plan.Reason{{Key: "zookeeper.metadata.migration.enable", Op: "remove", Reason: "with migration disabled finalizes the migration", Source: "manual"}}}}}}}},
@@ -62,11 +62,12 @@ func asking() status.Status {
 
 func rolling() status.Status {
 	s := asking()
-	s.Phase, s.PhaseComplete, s.RunStatus, s.Headline = ptr(cluster.Load), false, status.Executing, "plan load: restart broker 1"
+	s.Phase, s.PhaseComplete, s.RunStatus, s.Story.Headline = ptr(cluster.Load), false, status.Executing, "plan load: restart broker 1"
 	s.Soak, s.Drill = nil, nil
 	s.CommandTable = commands.Table{suggested(commands.Pause, "Pause at the next safe point")}
 	s.Plan.Name, s.Plan.Phase, s.Plan.Running = "load", cluster.Load, true
-	s.Story = status.Story{State: status.StoryWorking, Headline: "Restarting broker 1 (1 of 3).", ToDo: "nothing", Progress: &status.Progress{Of: 3, Unit: "brokers"}}
+	s.Story = status.Story{Since: s.Since, State: status.StoryWorking,
+		Headline: "Restarting broker 1 (1 of 3).", ToDo: "nothing", Progress: &status.Progress{Of: 3, Unit: "brokers"}}
 	s.Plan.Steps[0].State, s.Plan.Steps[0].Opened = "running", before(4*time.Second)
 	s.Plan.Steps[0].Impact = []string{"single-0"}
 	s.Plan.Steps[0].Warnings = []string{`broker 1's file was changed by somebody. Lost with it: "num.io.threads=<9>".`}
@@ -80,7 +81,8 @@ func rolling() status.Status {
 
 func stuck() status.Status {
 	s := rolling()
-	s.Story = status.Story{State: status.StoryStopped, Headline: "The file of broker 1 could not be written.", Why: "no space left on <device>", ToDo: "free the disk, then retry", Problem: status.StepBlocked,
+	s.Story = status.Story{Since: s.Since,
+		State: status.StoryStopped, Headline: "The file of broker 1 could not be written.", Why: "no space left on <device>", ToDo: "free the disk, then retry", Problem: status.StepBlocked,
 		Act: &status.Act{Verb: "retry", CLI: "migrator retry payments"}}
 	s.Problems = []status.Problem{{ID: status.StepBlocked, Nodes: []int32{1}, Headline: s.Story.Headline, Cause: s.Story.Why, Action: s.Story.ToDo, Diff: []string{"+key=<b>"}},
 		{ID: status.NodeDown, Severity: status.SeverityWarning, Headline: "Controller 3003 is down.", Action: "Check the quorum."}}
@@ -93,8 +95,7 @@ func stuck() status.Status {
 
 func TestThePageOfEachFixtureIsTheGoldenOne(t *testing.T) {
 	for name, s := range map[string]status.Status{"asking": asking(), "rolling": rolling(), "blocked-and-old": stuck(),
-		"just-started": {Name: "payments", RunStatus: status.Observing, Story: status.Story{State: status.StoryLooking},
-			Headline: "observing: the cluster has not been polled yet"}} {
+		"just-started": {Name: "payments", RunStatus: status.Observing, Story: status.Story{State: status.StoryLooking}}} {
 		t.Run(name, func(t *testing.T) {
 			got := draw(t, NewView(&s, Recent{}, nil, now))
 			golden := filepath.Join("testdata", name+".html")

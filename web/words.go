@@ -1,13 +1,12 @@
 package web
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -87,13 +86,10 @@ func stateWord(s status.Status) string {
 	return label
 }
 
-// stateAge is for how long stateWord has applied.
+// stateAge is for how long stateWord has applied. It is nil if that was not observed.
 func stateAge(s status.Status, now time.Time) *Age {
-	label, since := s.Label()
-	if label == status.LabelRecovering { // it lasts seconds, and any other age would be that of the problem
-		return nil
-	}
-	return age(cmp.Or(since, s.Since), now)
+	_, since := s.Label()
+	return age(since, now)
 }
 
 // stateClass is the CSS class of the displayed state.
@@ -109,17 +105,10 @@ func tone(s status.Status) string {
 
 // kafkaVersion lists the series that the nodes run during an upgrade.
 func kafkaVersion(s status.Status) string {
-	var running []string
-	for _, n := range s.Nodes {
-		if n.Kafka != "" && !slices.Contains(running, n.Kafka) {
-			running = append(running, n.Kafka)
-		}
-	}
 	if len(s.Journey) == 0 {
 		return s.KafkaVersion
 	}
-	slices.Sort(running)
-	return strings.Join(running, " and ")
+	return lists.Join(" and ", slices.Sorted(slices.Values(lists.Map(s.Nodes, func(n status.Node) string { return n.Kafka })))...)
 }
 
 // clients is what our own client felt.
@@ -128,10 +117,7 @@ func clients(c *facts.Felt) string {
 		return "no records written yet"
 	}
 	text := fmt.Sprintf("%s records acknowledged, %d lost, longest stall of the whole migration %s", humanize.Thousands(int(c.Acked)), c.Lost, millisInWords(c.LongestStallMS))
-	if probes := c.Describe(); probes != "" {
-		text += "; " + probes
-	}
-	return text
+	return lists.Join("; ", text, c.Describe())
 }
 
 func millisInWords(ms float64) string {

@@ -18,6 +18,7 @@ import (
 	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
 	"migrator/internal/server/client"
+	"migrator/internal/server/statusdoc"
 )
 
 type advanceFlags struct {
@@ -114,7 +115,7 @@ func chooseDigest(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 		if err := sayPlanless(cmd.OutOrStdout(), s, f.json); err != nil {
 			return f.order, err
 		}
-		return f.order, &answered{code: exitRefused, text: "no plan is ready for approval: " + cmp.Or(s.Detail, s.Headline)}
+		return f.order, &answered{code: exitRefused, text: "no plan is ready for approval: " + cmp.Or(s.Detail, s.Story.Headline)}
 	}
 	if f.json {
 		if err := printJSON(cmd.OutOrStdout(), planDoc{s.Plan}); err != nil {
@@ -217,7 +218,7 @@ func explain(cmd *cobra.Command, c *client.Client, name string, cause error) err
 
 func sayResult(cmd *cobra.Command, s status.Status, asJSON bool) error {
 	if asJSON {
-		return printJSON(cmd.OutOrStdout(), s)
+		return printJSON(cmd.OutOrStdout(), statusdoc.Of(s))
 	}
 	out := newScreen(cmd.OutOrStdout())
 	out.paragraph(plain, fmt.Sprintf("%s: %s, %s: %s", s.Name, s.Position(), s.State(), s.Story.Headline))
@@ -237,7 +238,7 @@ func endOf(s status.Status) error {
 	if s.RunStatus != status.Blocked {
 		return nil
 	}
-	text := s.Headline
+	text := s.Story.Headline
 	if s.Blocked != nil {
 		text = "blocked: " + s.Blocked.What + "; " + s.Blocked.ToDo
 	}

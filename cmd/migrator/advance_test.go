@@ -49,7 +49,7 @@ func (a *answering) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func offered(p cluster.Phase) status.Status {
 	here := cluster.Initial
-	s := status.Status{Name: "payments", Phase: &here, RunStatus: status.NeedsApproval, Headline: "ready",
+	s := status.Status{Name: "payments", Phase: &here, RunStatus: status.NeedsApproval, Story: status.Story{Headline: "ready"},
 		Plan: &status.Plan{Phase: p, Digest: "d1",
 			Steps: []status.StepView{{State: "planned", Step: plan.Step{ID: "backup", Sentence: "save every znode"}}}}}
 	s.Story = status.Story{State: status.StoryYourTurn, Act: &status.Act{Verb: "advance"}}
@@ -60,7 +60,7 @@ func offered(p cluster.Phase) status.Status {
 
 func as(run status.RunStatus) status.Status {
 	s := offered(cluster.Load)
-	s.RunStatus, s.Headline, s.Plan.Running = run, string(run), run == status.Executing
+	s.RunStatus, s.Story.Headline, s.Plan.Running = run, string(run), run == status.Executing
 	s.Story.State = map[status.RunStatus]status.StoryState{status.NeedsApproval: status.StoryYourTurn,
 		status.Executing: status.StoryWorking, status.Blocked: status.StoryStopped, status.Finished: status.StoryDone}[run]
 	s.RecentPlans = []record.PlanResult{{Digest: "d1", Completed: run == status.NeedsApproval || run == status.Finished}}
@@ -107,7 +107,7 @@ func TestAdvanceEndsWithTheCodeThatScriptsRelyOn(t *testing.T) {
 		"an approval starts":                                    {answering{before: offered(cluster.Load), after: as(status.Executing)}, []string{"--digest", "d1"}, 0, "Running", ""},
 		"the first of two approvals waits for another person":   {answering{after: half}, []string{"--digest", "d1", "--wait"}, 4, "Needs approval", "ann approved the plan finalize; it still needs approval by bob"},
 		"waiting ends when a person is needed again": {answering{before: offered(cluster.Load), after: as(status.Executing), then: []status.Status{as(status.Executing), as(status.NeedsApproval)}},
-			[]string{"--digest", "d1", "--wait"}, 0, "Needs approval", "0 of 1 steps done"},
+			[]string{"--digest", "d1", "--wait"}, 0, "Needs approval", " 1/1, "},
 		"waiting ends when it is finished": {answering{after: as(status.Executing), then: []status.Status{as(status.Finished)}}, []string{"--digest", "d1", "--wait"}, 0, "Finished", ""},
 		"waiting ends refused when it is blocked": {answering{after: as(status.Executing), then: []status.Status{as(status.Blocked)}},
 			[]string{"--digest", "d1", "--wait"}, 3, "Blocked", "stop-1 failed; look at broker 1"},
@@ -140,7 +140,7 @@ func TestAdvanceAsJSONPrintsThePlanAlone(t *testing.T) {
 
 func TestWhatNodesSayCannotDriveATerminal(t *testing.T) {
 	s := as(status.Executing)
-	s.Headline = "stop-1: \x1b[2Jgone"
+	s.Story.Headline = "stop-1: \x1b[2Jgone"
 	s.Gates = []status.Gate{{Name: "running", Verdict: "fail", Evidence: "\x1b]0;title\x07"}}
 	var out bytes.Buffer
 	if err := printStatuses(&out, []status.Status{s}); err != nil || strings.ContainsAny(out.String(), "\x1b\x07") {

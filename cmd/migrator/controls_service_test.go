@@ -234,7 +234,7 @@ func (w *workplace) await(reached func(status.Status) bool) {
 		case <-news:
 		case <-timeout:
 			s := w.status()
-			w.t.Fatalf("the situation does not arise: %s: %s It offers %v", s.RunStatus, s.Headline, s.Commands())
+			w.t.Fatalf("the situation does not arise: %s: %s It offers %v", s.RunStatus, s.Story.Headline, s.Commands())
 		}
 	}
 }

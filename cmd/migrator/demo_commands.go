@@ -90,7 +90,7 @@ func isSet(cmd *cobra.Command, flag string) bool {
 
 func showSimulatedPreflight(cmd *cobra.Command, seen demo.Inspection) error {
 	if s := seen.Status; !isSet(cmd, "json") && (s.RunStatus == status.Finished || s.Pause != nil || s.Plan != nil && s.Plan.Running) {
-		return printText(cmd.OutOrStdout(), s.Name+" has no plan to check. "+s.Headline+"\n")
+		return printText(cmd.OutOrStdout(), s.Name+" has no plan to check. "+s.Story.Headline+"\n")
 	}
 	return showPreflight(cmd.OutOrStdout(), seen.Preflight, isSet(cmd, "json"), isSet(cmd, "all"))
 }
@@ -101,7 +101,7 @@ func showSimulatedPlan(cmd *cobra.Command, seen demo.Inspection) error {
 		doc := upgradeDoc{Name: s.Name, From: s.KafkaVersion, To: seen.Target, Routes: seen.Routes, Elsewhere: catalog.Elsewhere()}
 		return doc.print(out, *cmp.Or(s.Phase, new(cluster.Initial)), "", isSet(cmd, "json"))
 	case s.Plan == nil:
-		return &answered{code: exitRefused, text: "no plan for " + s.Name + ": " + s.Headline}
+		return &answered{code: exitRefused, text: "no plan for " + s.Name + ": " + s.Story.Headline}
 	case isSet(cmd, "json"):
 		return printJSON(out, planDoc{s.Plan})
 	default:

@@ -31,7 +31,7 @@ contain secrets. It is written to standard output, or to a new file that only yo
 			}
 			at, path, known := fileFor(s, node)
 			if !known {
-				return &answered{code: exitRefused, text: fmt.Sprintf("no file needs to be written manually on node %d now: %s", node, s.Headline)}
+				return &answered{code: exitRefused, text: fmt.Sprintf("no file needs to be written manually on node %d now: %s", node, s.Story.Headline)}
 			}
 			data, err := c.File(cmd.Context(), at)
 			if err != nil {

@@ -11,6 +11,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/engine/status/waves"
 	"migrator/internal/server/client"
+	"migrator/internal/server/statusdoc"
 )
 
 // fleetCommand completes a command that is about the whole service.
@@ -51,7 +52,7 @@ func newFleetStatusCommand() *cobra.Command {
 		shown = slices.DeleteFunc(slices.Clone(shown), func(s status.Status) bool { return !waves.Matches(s, *search) })
 		switch {
 		case asJSON:
-			return printJSON(cmd.OutOrStdout(), map[string][]status.Status{"migrations": shown})
+			return printJSON(cmd.OutOrStdout(), statusdoc.ListOf(shown))
 		case len(shown) == 0:
 			return printText(cmd.OutOrStdout(), "No cluster matches.\n")
 		}

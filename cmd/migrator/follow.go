@@ -6,21 +6,15 @@ import (
 	"fmt"
 	"io"
 	"os/signal"
-	"strings"
 	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"migrator/internal/base/cmdline"
-	"migrator/internal/base/humanize"
-	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 	"migrator/internal/server/client"
 )
-
-// quietFor keeps a headline whose evidence changes each round from scrolling.
-const quietFor = 5 * time.Second
 
 // follow shows progress on stderr until the migration needs an operator, becomes critical or is finished.
 func follow(cmd *cobra.Command, c *client.Client, name string) (status.Status, error) {
@@ -78,59 +72,4 @@ func connectionNotice(cmd *cobra.Command) func(reachable bool) {
 		}
 		fmt.Fprintln(cmd.ErrOrStderr(), time.Now().UTC().Format("15:04:05"), text)
 	}
-}
-
-// progress tells which statuses are worth a line.
-type progress struct {
-	key      string
-	headline string
-	said     time.Time
-}
-
-func (p *progress) line(s status.Status, now time.Time) (string, bool) {
-	key := fmt.Sprintf("%s %s %s %s", phaseName(s), s.RunStatus, stepOf(s), s.Severity)
-	fresh := key != p.key || s.Story.Headline != p.headline && now.Sub(p.said) >= quietFor
-	if !fresh {
-		return "", false
-	}
-	p.key, p.headline, p.said = key, s.Story.Headline, now
-	return oneLine(s, now), true
-}
-
-func oneLine(s status.Status, now time.Time) string {
-	line := fmt.Sprintf("%s %s: %s, %s", now.UTC().Format("15:04:05"), s.Name, s.Position(), s.State())
-	if step := stepOf(s); step != "" {
-		line += ", " + step
-	}
-	if label, _ := s.Label(); label == status.LabelCritical {
-		line += ", " + status.LabelCritical
-	}
-	line += ": " + s.Story.Headline
-	if s.Critical() || s.Story.State == status.StoryWaiting || s.Story.State == status.StoryStopped {
-		if s.Story.Why != "" {
-			line += " " + humanize.Sentence(strings.TrimSuffix(s.Story.Why, ".")+".")
-		}
-		line += " " + status.Advice(s.Story.ToDo)
-	}
-	if s.ETASeconds != nil && s.RunStatus == status.Executing {
-		line += " (about " + humanize.Span(status.Seconds(*s.ETASeconds)) + " left)"
-	}
-	return sanitize.Lines(line)
-}
-
-// stepOf is "step 3 of 7" while a plan runs.
-func stepOf(s status.Status) string {
-	if s.Plan == nil || !s.Plan.Running {
-		return ""
-	}
-	done := 0
-	for i, st := range s.Plan.Steps {
-		if s.Step != nil && st.ID == s.Step.ID {
-			return fmt.Sprintf("step %d of %d", i+1, len(s.Plan.Steps))
-		}
-		if st.State == "done" {
-			done++
-		}
-	}
-	return fmt.Sprintf("%d of %d steps done", done, len(s.Plan.Steps))
 }

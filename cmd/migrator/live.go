@@ -144,6 +144,7 @@ func (m liveModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 func (m liveModel) View() tea.View {
 	view := tea.NewView(m.block(time.Now()))
 	view.Cursor = tea.NewCursor(0, 0)
+	view.Cursor.Blink = false // the library restores the terminal's own cursor after any style but a blinking block
 	return view
 }
 

@@ -73,6 +73,8 @@ func (m liveModel) writeState(out *screen, v *web.Migration, now time.Time) {
 		done, text := barWidth*p.Done/max(p.Of, 1), fmt.Sprintf("%d of %d %s", p.Done, p.Of, p.Unit)
 		if v.ETASeconds != nil && v.Story.State == status.StoryWorking {
 			text += ", until about " + status.EndTime(now, *v.ETASeconds)
+		} else if v.Overdue {
+			text += ", " + v.TimeLeft()
 		}
 		out.styled(blue, "%s", strings.Repeat("━", done))
 		out.styled(faint, "%s", strings.Repeat("─", barWidth-done))

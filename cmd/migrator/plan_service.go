@@ -25,7 +25,7 @@ func preferOffered(cmd *cobra.Command, s status.Status, built *status.Plan) *sta
 			note("Only the service knows whether the soak and the drills have passed. --phase finalize shows the plan that follows them.")
 		}
 	case s.Plan == nil:
-		note("The service offers no plan now. %s", s.Headline)
+		note("The service offers no plan now. %s", s.Story.Headline)
 	case s.Plan.Running:
 		note("The service is running the plan %s. This is what a new plan would contain now.", s.Plan.Name)
 	case s.Plan.Name == built.Name && s.Plan.Digest != built.Digest:

@@ -60,6 +60,7 @@ func printTable(w io.Writer, rows [][]string) error {
 // needingOperator omits the migrations that need no detail beyond their table row.
 func needingOperator(all []status.Status) []status.Status {
 	return slices.DeleteFunc(slices.Clone(all), func(s status.Status) bool {
-		return len(s.Conditions) == 0 && s.Story.Problem == "" && s.Story.State != status.StoryStopped && s.Story.State != status.StoryYourTurn
+		healthy := len(s.Conditions()) == 0 && s.Story.Problem == ""
+		return healthy && s.Story.State != status.StoryStopped && s.Story.State != status.StoryYourTurn
 	})
 }

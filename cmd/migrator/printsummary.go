@@ -19,7 +19,8 @@ const maxSummaries = 3
 // printMostUrgent prints the summaries of the most urgent migrations, and counts the rest.
 func printMostUrgent(w io.Writer, all []status.Status) error {
 	rank := func(s status.Status) int {
-		return slices.Index([]bool{s.Critical(), s.Story.State == status.StoryStopped, len(s.Conditions) > 0, s.Story.Problem != "", true}, true)
+		stopped := s.Story.State == status.StoryStopped
+		return slices.Index([]bool{s.Critical(), stopped, len(s.Conditions()) > 0, s.Story.Problem != "", true}, true)
 	}
 	all = slices.SortedStableFunc(slices.Values(all), func(a, b status.Status) int { return rank(a) - rank(b) })
 	err := printStories(w, all[:min(len(all), maxSummaries)], time.Now())

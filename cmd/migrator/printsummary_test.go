@@ -18,7 +18,7 @@ func TestStatusSummary_Format(t *testing.T) {
 		Headline: "Broker 2 exited after it was started.", Why: "No space left on device\x1b[2J", ToDo: "Free the disk of broker 2, then:",
 		Act: &status.Act{CLI: "migrator retry payments"}, Progress: &status.Progress{Done: 1, Of: 3, Unit: "brokers"}},
 		Remedies: []status.Remedy{{Action: "Start broker 3."}},
-		Problems: []status.Problem{{Severity: status.SeverityWarning, Headline: "Broker 3 is down.", Action: "Start it."}}}
+		Problems: []status.Problem{{ID: status.NodeDown, Severity: status.SeverityWarning, Headline: "Broker 3 is down.", Action: "Start it."}}}
 	var out strings.Builder
 	if err := printStories(&out, []status.Status{s}, now); err != nil {
 		t.Fatal(err)

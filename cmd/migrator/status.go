@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/server/client"
+	"migrator/internal/server/statusdoc"
 )
 
 func newStatusCommand() *cobra.Command {
@@ -72,9 +73,9 @@ func showStatuses(cmd *cobra.Command, all []status.Status, asJSON, whole bool) e
 	out := cmd.OutOrStdout()
 	switch {
 	case asJSON && len(all) == 1:
-		return printJSON(out, all[0])
+		return printJSON(out, statusdoc.Of(all[0]))
 	case asJSON:
-		return printJSON(out, map[string]any{"migrations": all})
+		return printJSON(out, statusdoc.ListOf(all))
 	case len(all) == 0:
 		return printText(out, "this service has no migrations\n")
 	case len(all) > 1:

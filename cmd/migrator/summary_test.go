@@ -140,7 +140,8 @@ func TestSummary_NamesALostBrokerAtEveryApproval(t *testing.T) {
 		w.loseBroker(4)
 		for _, name := range []string{"dual-write", "finalize"} {
 			w.approveUntil(offers(name))
-			if text := fmt.Sprint(w.status().Plan.Summary); !strings.Contains(text, "Broker 4 is down and accepted as lost") || strings.Contains(text, "Ready because") {
+			text := fmt.Sprint(w.status().Plan.Summary)
+			if !strings.Contains(text, "Accepted: Broker 4 is down") || strings.Contains(text, "Ready because") {
 				t.Errorf("%s: %s", name, text)
 			}
 		}

@@ -40,7 +40,7 @@ func Observed(m config.Migration, s status.Status, snap facts.Snapshot) Report {
 		f.Blocks = f.Blocks && !slices.Contains(overridden, f.Code)
 		doc.addFinding(f)
 	}
-	doc.Problems = slices.DeleteFunc(slices.Clone(s.Problems), func(p status.Problem) bool {
+	doc.Problems = slices.DeleteFunc(s.OpenProblems(), func(p status.Problem) bool {
 		return p.Recovering || p.Transient || slices.ContainsFunc(p.Gates, replaced)
 	})
 	// Gates that are still being checked are not listed, so only the service's own decision proves readiness.

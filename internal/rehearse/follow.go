@@ -93,7 +93,7 @@ func (f *follower) follow(ctx context.Context, limit time.Duration) error {
 	}, func(bool) {}) // the service runs in this process
 	switch cause := context.Cause(limited); {
 	case errors.Is(cause, errTooLong):
-		return fmt.Errorf("%w (%s); last status: %s", errTooLong, limit, f.last.Headline)
+		return fmt.Errorf("%w (%s); last status: %s", errTooLong, limit, f.last.Story.Headline)
 	case errors.Is(cause, errHeld):
 		return held(f.last, f.patience)
 	default:

@@ -30,8 +30,8 @@ func TestTheTimelineSaysEachChangeOnce(t *testing.T) {
 		at time.Duration
 		s  status.Status
 	}{
-		{1 * time.Second, status.Status{RunStatus: status.Observing, Headline: "observing"}},
-		{2 * time.Second, status.Status{RunStatus: status.Observing, Headline: "observing"}},
+		{1 * time.Second, status.Status{RunStatus: status.Observing, Story: status.Story{Headline: "observing"}}},
+		{2 * time.Second, status.Status{RunStatus: status.Observing, Story: status.Story{Headline: "observing"}}},
 		{3 * time.Second, executing("", "", "between steps")},
 		{4 * time.Second, executing("roll-1", "restart broker 1", "")},
 		{5 * time.Second, executing("roll-1", "restart broker 1", "waiting for caught-up")},

@@ -203,7 +203,7 @@ func TestBanner_LeadsToTheOverrideOfAStoppedApplication(t *testing.T) {
 	do(t, tab, chromedp.SendKeys(`details[open] [name=reason]`, "it was decommissioned"))
 	submit(t, tab, "details[open] .approve button")
 	api.await(func(s status.Status) bool {
-		return slices.Contains(s.Reminders, "group billing is still stopped, after an override")
+		return slices.Contains(s.Reminders(), "group billing is still stopped, after an override")
 	})
 }
 

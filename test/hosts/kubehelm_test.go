@@ -32,7 +32,7 @@ func (r *chartRun) awaitStory(state status.StoryState) (s status.Status) {
 			last = s.Story.Headline
 			r.t.Log(last, s.Story.Why)
 		}
-		return s.Story.State == state && len(s.Conditions) == 0
+		return s.Story.State == state && len(s.Conditions()) == 0
 	})
 	return s
 }

@@ -22,6 +22,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 	"migrator/internal/preflight"
+	"migrator/internal/server/statusdoc"
 )
 
 const podChart = "/tmp/chart"
@@ -98,7 +99,7 @@ func migrateChart(t *testing.T, layout string) {
 	}
 	r.upgradeInDualWrite()
 	s := r.driveEvicting(func(s status.Status) bool { return s.RunStatus == status.Finished })
-	t.Log(s.Next, r.evicted)
+	t.Log(statusdoc.Of(s).Next, r.evicted)
 	if len(r.evicted) < 5 { // load, hybrid, two rolls of the revert, and finalize
 		t.Errorf("pods were evicted only in these rolls: %v", r.evicted)
 	}

@@ -47,7 +47,7 @@ func (m packagedService) upgrade(t *testing.T, running *status.Plan) status.Stat
 	after, err := m.status()
 	must(t, err)
 	if after.Plan == nil || !after.Plan.Running || after.Plan.Digest != running.Digest {
-		t.Fatalf("the approved plan does not continue: %s", after.Headline)
+		t.Fatalf("the approved plan does not continue: %s", after.Story.Headline)
 	}
 	return after
 }
@@ -71,7 +71,7 @@ func TestDeb_UpgradesAServiceInTheMiddleOfASoak(t *testing.T) {
 	})
 	after := m.upgrade(t, before.Plan)
 	if after.Soak == nil {
-		t.Fatalf("the soak has ended: %s", after.Headline)
+		t.Fatalf("the soak has ended: %s", after.Story.Headline)
 	}
 	t.Logf("figure: %.0f s of soak before the upgrade, %.0f s after it", before.Soak.ElapsedSeconds, after.Soak.ElapsedSeconds)
 	m.finish(t, func(s status.Status) {
@@ -91,11 +91,11 @@ func TestDeb_UpgradesAServiceWhileTheTakeoverIsOnHold(t *testing.T) {
 		t.Fatalf("the takeover is not on hold: %+v", hold)
 	}
 	if after := m.upgrade(t, before.Plan); after.Metadata.State == status.DualWriting {
-		t.Fatalf("the takeover preceded the upgrade: %s", after.Headline)
+		t.Fatalf("the takeover preceded the upgrade: %s", after.Story.Headline)
 	}
 	m.finish(t, func(s status.Status) {
 		if s.RunStatus == status.NeedsApproval && s.Plan.Name == string(cluster.Load) {
-			t.Fatalf("load needs another approval: %s", s.Headline)
+			t.Fatalf("load needs another approval: %s", s.Story.Headline)
 		}
 	})
 }
@@ -113,7 +113,7 @@ func TestDeb_UpgradesAServiceInTheMiddleOfLoad(t *testing.T) {
 	m.upgrade(t, before.Plan)
 	m.finish(t, func(s status.Status) {
 		if loads(s) && s.RunStatus == status.NeedsApproval {
-			t.Fatalf("load needs another approval: %s", s.Headline)
+			t.Fatalf("load needs another approval: %s", s.Story.Headline)
 		}
 	})
 	for _, host := range []string{"k1", "k2", "k3"} {

@@ -65,7 +65,7 @@ func (op *operator) refusesLeftover(conn *zk.Conn) {
 		})
 	})
 	if s := op.status(); s.RunStatus == status.NeedsApproval {
-		op.t.Errorf("a plan is offered: %s", s.Headline)
+		op.t.Errorf("a plan is offered: %s", s.Story.Headline)
 	}
 	if err := conn.Delete("/migration", -1); err != nil {
 		op.t.Fatal(err)
@@ -131,7 +131,7 @@ func (op *operator) alarmsAtOldControllers(conn *zk.Conn, migration []byte, orig
 	})
 	op.showsGate("controllers-not-running", "fail", "3001")
 	if s := op.status(); s.RunStatus == status.NeedsApproval {
-		op.t.Errorf("a plan is offered beside old controllers: %s", s.Headline)
+		op.t.Errorf("a plan is offered beside old controllers: %s", s.Story.Headline)
 	}
 	op.stopsAll(old)
 	if _, err := conn.Set("/migration", migration, -1); err != nil {

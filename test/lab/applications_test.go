@@ -65,12 +65,12 @@ func TestApplications_KeepWorkingAndAHangIsNamed(t *testing.T) {
 	hung := time.Now()
 	op.drive(5*time.Minute, func(s status.Status) bool { return len(s.Applications.Open()) > 0 || offers("finalize")(s) })
 	want := fmt.Sprintf("Group billing has not committed on broker %d's partitions since its restart.", broker)
-	op.until(want, 3*time.Minute, func() bool { return op.status().Headline == want })
+	op.until(want, 3*time.Minute, func() bool { return op.status().Story.Headline == want })
 	t.Logf("figure: the hanging consumer was named after %.0f s", time.Since(hung).Seconds())
 	t.Log(op.run("status", op.name))
 	op.kill()
 	op.start()
-	if s := op.drive(5*time.Minute, offers("finalize")); s.Headline != want {
+	if s := op.drive(5*time.Minute, offers("finalize")); s.Story.Headline != want {
 		t.Errorf("at the approval of finalize: %+v", s.Story)
 	}
 	t.Log(op.run("status", op.name))

@@ -67,7 +67,7 @@ func TestBadDays(t *testing.T) {
 		second := newOperator(t, c, o)
 		second.showsGate("one-driver", "fail", strconv.Itoa(op.serve.Process.Pid))
 		if s := second.status(); s.Plan != nil && s.RunStatus == status.NeedsApproval {
-			t.Errorf("the second service offers a plan: %s", s.Headline)
+			t.Errorf("the second service offers a plan: %s", s.Story.Headline)
 		}
 	})
 

@@ -150,7 +150,7 @@ func (a *audit) needGuards() {
 	guarded := func() bool { return takeInventory(a.t, a.c).has(traces[changes.ScramGuards]) }
 	if a.procedure == config.Documented {
 		a.until("the repair is offered", time.Minute, func() bool {
-			return slices.ContainsFunc(a.status().Conditions, func(c status.Condition) bool { return c.ID == status.RepairOffered })
+			return slices.ContainsFunc(a.status().Conditions(), func(c status.Condition) bool { return c.ID == status.RepairOffered })
 		})
 		if a.t.Log(a.run("status", a.name)); guarded() {
 			a.t.Fatal("the guard users exist without an approval")
@@ -161,7 +161,7 @@ func (a *audit) needGuards() {
 }
 
 func (a *audit) deleteGuardsAsListed() {
-	listed := regexp.MustCompile("`kafka-configs.sh (.*) NAME`").FindStringSubmatch(strings.Join(a.status().Reminders, "\n"))
+	listed := regexp.MustCompile("`kafka-configs.sh (.*) NAME`").FindStringSubmatch(strings.Join(a.status().Reminders(), "\n"))
 	for _, user := range kraftlog.ScramGuards() {
 		if out, err := a.c.Tool(a.t.Context(), "1", "kafka.admin.ConfigCommand", append(strings.Fields(listed[1]), user)...); err != nil {
 			a.t.Fatal(out, err)
@@ -233,12 +233,12 @@ func (a *audit) compare(after string, remaining ...changes.ID) {
 			a.t.Errorf("after %s, nothing explains %s: %.200q, before %.200q", after, item, now[item], a.before[item])
 		}
 	}
-	a.t.Logf("after %s: %d of %d items differ because of Kafka; rows of the table: %v; reminders: %q", after, own, len(now), found, s.Reminders)
+	a.t.Logf("after %s: %d of %d items differ because of Kafka; rows of the table: %v; reminders: %q", after, own, len(now), found, s.Reminders())
 	for _, c := range changes.All() {
-		left, listed := found[c.ID] > 0, listedAs[c.ID] != "" && anyMentions(s.Reminders, listedAs[c.ID])
+		left, listed := found[c.ID] > 0, listedAs[c.ID] != "" && anyMentions(s.Reminders(), listedAs[c.ID])
 		want := slices.Contains(remaining, c.ID)
 		if c.Key == configgen.InFlightKey { // the same reminder names both configs
-			listed, want = anyMentions(s.Reminders, c.Key), slices.Contains(remaining, changes.SuspendedRebalancing)
+			listed, want = anyMentions(s.Reminders(), c.Key), slices.Contains(remaining, changes.SuspendedRebalancing)
 		}
 		if c.Temporary && (left != want || listed != want) {
 			a.t.Errorf("after %s, %s: left %t, listed %t, want %t", after, c.ID, left, listed, want)

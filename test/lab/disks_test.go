@@ -73,7 +73,7 @@ func TestDisks_ARevertWaitsForTheDataOfTheLastInSyncReplica(t *testing.T) {
 	}
 	startAndWait(t, c, "2", "3")
 	op.until("the partitions are offline", time.Minute, func() bool {
-		return slices.ContainsFunc(op.status().Problems, func(p status.Problem) bool { return p.ID == status.PartitionsOffline })
+		return op.status().Has(status.PartitionsOffline)
 	})
 	starts := op.starts([]int32{1})
 	op.approveRevert()

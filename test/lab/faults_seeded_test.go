@@ -252,7 +252,7 @@ func restartedLongAgo(step *status.StepView) bool {
 }
 
 func dualWriteNeedsFailover(s status.Status) bool {
-	return keepsFailing(s, gates.DualWrite, gates.Parity) || slices.ContainsFunc(s.Conditions, func(c status.Condition) bool {
+	return keepsFailing(s, gates.DualWrite, gates.Parity) || slices.ContainsFunc(s.Conditions(), func(c status.Condition) bool {
 		return (c.ID == status.DualWriteStopped || c.ID == status.MetadataDiverged) && time.Since(c.Since) > outlastsFaults
 	})
 }

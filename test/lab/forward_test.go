@@ -94,7 +94,7 @@ func (op *operator) refusesFinalize(s status.Status, old string) {
 		}
 	}
 	if now := op.status(); now.RunStatus != status.NeedsApproval {
-		op.t.Fatalf("after refusals the migration is %s: %s", now.RunStatus, now.Headline)
+		op.t.Fatalf("after refusals the migration is %s: %s", now.RunStatus, now.Story.Headline)
 	}
 }
 

@@ -62,7 +62,7 @@ func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
 		t.Helper()
 		s := op.drive(10*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Blocked || finished(s) })
 		if text, _ := json.Marshal(s); failedAction(s).Kind != kind || !mentionsAll(s.Blocked.What, value) || strings.Contains(string(text), secret) {
-			t.Fatalf("want it blocked at the action %s with %q: %s", kind, value, s.Headline)
+			t.Fatalf("want it blocked at the action %s with %q: %s", kind, value, s.Story.Headline)
 		}
 		t.Log(mustRun("status"))
 	}

@@ -210,7 +210,7 @@ func (op *operator) awaitCondition(id status.ConditionID) (s status.Status) {
 }
 
 func hasCondition(s status.Status, id status.ConditionID) bool {
-	return slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == id })
+	return slices.ContainsFunc(s.Conditions(), func(c status.Condition) bool { return c.ID == id })
 }
 
 func TestRestart_NamesThePartitionsThatAnAcceptedMinISRAffects(t *testing.T) {
@@ -315,8 +315,8 @@ func TestCompare_KeepsAUserThatWasCreatedInZooKeeper(t *testing.T) {
 	createInZooKeeper("discarded")
 	op.forceElection()
 	s := op.awaitCondition("change-discarded")
-	if !slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return mentionsAll(c.Cause, "discarded") }) {
-		t.Errorf("no condition names the user: %+v", s.Conditions)
+	if !slices.ContainsFunc(s.Conditions(), func(c status.Condition) bool { return mentionsAll(c.Cause, "discarded") }) {
+		t.Errorf("no condition names the user: %+v", s.Conditions())
 	}
 	all.check(op.scramLogin(1, tenantUser("kept")))
 }

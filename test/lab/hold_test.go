@@ -48,10 +48,10 @@ func TestHold_LeavesAWorkingZooKeeperCluster(t *testing.T) {
 		t.Fatalf("no broker is the controller: %v", err)
 	}
 	t.Log(op.run("status", op.name))
-	if s := op.status(); len(s.Problems) > 0 || len(s.BrokersIn(cluster.ZKMigrating)) != 2 {
+	if s := op.status(); len(s.Faults()) > 0 || len(s.BrokersIn(cluster.ZKMigrating)) != 2 {
 		t.Errorf("on hold: %+v", s.Problems)
 	}
-	if reminders := op.status().Reminders; !strings.Contains(strings.Join(reminders, " "), "delete "+cluster.HoldZnode) {
+	if reminders := op.status().Reminders(); !strings.Contains(strings.Join(reminders, " "), "delete "+cluster.HoldZnode) {
 		t.Errorf("the paused status does not name the placeholder: %q", reminders)
 	}
 	if op.goesBack(cluster.Initial, originals); exists(cluster.HoldZnode) {

@@ -139,13 +139,13 @@ func (op *operator) withoutAlarms(done func(status.Status) bool) func(status.Sta
 			shown, at = now, time.Now()
 			op.t.Logf("%s banner: %s | %s | %s | %s", at.Format(time.TimeOnly), s.Severity, s.Story.Headline, s.Story.Why, s.Story.ToDo)
 		}
-		outage := len(s.Conditions) == 1 && s.Conditions[0].ID == status.CanaryCannotWrite
+		outage := len(s.Conditions()) == 1 && s.Conditions()[0].ID == status.CanaryCannotWrite
 		if outage && time.Since(explained) > time.Minute {
-			explained = op.largeWriteEnd(s.Conditions[0])
+			explained = op.largeWriteEnd(s.Conditions()[0])
 		}
 		announced := outage && time.Since(explained) <= time.Minute
 		if s.Severity != status.SeverityNone && !announced && !op.t.Failed() {
-			op.t.Errorf("an alarm: %+v", s.Conditions)
+			op.t.Errorf("an alarm: %+v", s.Conditions())
 		}
 		op.pause(500 * time.Millisecond) // Kafka needs the CPU
 		return done(s)

@@ -37,7 +37,7 @@ func TestMembers_AddReplaceAndRemoveInEveryPhase(t *testing.T) {
 	m.startsAll([]int32{4}) // automation uses the old template
 	m.until("the unlisted broker blocks the migration", time.Minute, func() bool { return m.status().Blocked != nil })
 	if s := m.status(); s.Critical() {
-		t.Errorf("the unlisted broker raises %+v", s.Conditions)
+		t.Errorf("the unlisted broker raises %+v", s.Conditions())
 	}
 	m.list(1, 2, 3, 4)
 	m.follow("add", 4)

@@ -191,7 +191,7 @@ func TestOldCluster_APlanOfAnEarlierReleaseIsOfferedAgain(t *testing.T) {
 	tr.must("retry", tr.name)
 	offered := tr.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval })
 	if offered.Plan.Name != catalog.Software {
-		t.Fatalf("the remaining steps are not offered: %s", offered.Headline)
+		t.Fatalf("the remaining steps are not offered: %s", offered.Story.Headline)
 	}
 	tr.drive(5*time.Minute, func(s status.Status) bool {
 		return s.RunStatus == status.NeedsApproval && s.Plan.Name != catalog.Software

@@ -102,7 +102,7 @@ func migrationVersionOutdated(t *testing.T, c *lab.Cluster) outage {
 func (oc *onCall) failsOverIfAdvised() bool {
 	oc.t.Helper()
 	const kafkaLine = "KRaft Migration ZNode failed"
-	for _, c := range oc.status().Conditions {
+	for _, c := range oc.status().Conditions() {
 		if c.ID != status.DualWriteStopped || !strings.Contains(c.Action, kafkaLine) {
 			continue
 		}
@@ -146,7 +146,7 @@ func (oc *onCall) survives(where string, o outage) {
 	oc.apply(o.nodes, o.begin)
 	oc.awaitAll(where+", "+o.name+", reported", time.Minute, map[string]func() bool{
 		"status": func() bool {
-			return slices.ContainsFunc(oc.status().Conditions, func(c status.Condition) bool { return c.ID == o.want })
+			return slices.ContainsFunc(oc.status().Conditions(), func(c status.Condition) bool { return c.ID == o.want })
 		},
 		"webhook": func() bool { return oc.received(notify.Critical) > critical },
 		"alert": func() bool {

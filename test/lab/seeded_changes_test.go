@@ -203,7 +203,8 @@ func (d *days) settle() {
 		}
 		harms, checks := d.witness.lastingHarms(0)
 		rests := s.RunStatus == status.NeedsApproval || s.RunStatus == status.Paused
-		if d.followAdvice(s) || len(harms) > 0 || !rests || slices.ContainsFunc(s.Problems, lasts) {
+		unhealthy := len(harms) > 0 || slices.ContainsFunc(s.OpenProblems(), lasts)
+		if d.followAdvice(s) || unhealthy || !rests {
 			since = checks
 		}
 		return checks > since+2
@@ -226,7 +227,7 @@ func (d *days) awaitUnharmed() {
 func (d *days) followAdvice(s status.Status) bool {
 	d.overrideFrozenISRs(s)
 	commands := s.Commands()
-	if len(commands) == 0 || len(s.Problems) == 0 {
+	if len(commands) == 0 || len(s.OpenProblems()) == 0 {
 		return false
 	}
 	switch act := commands[0]; act.Verb {

@@ -101,7 +101,8 @@ func (f *failover) survive(what, config string, fail func() (meanwhile func(stan
 
 func (f *failover) awaitStop() {
 	f.drive(4*time.Minute, func(s status.Status) bool {
-		if s.Step == nil || len(s.Step.Batch) != 1 || slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == status.MirrorBehind }) {
+		behind := slices.ContainsFunc(s.Conditions(), func(c status.Condition) bool { return c.ID == status.MirrorBehind })
+		if s.Step == nil || len(s.Step.Batch) != 1 || behind {
 			return false
 		}
 		f.stopped = s.Step.Batch[0]
@@ -180,15 +181,15 @@ func (f *failover) reloadsInARoll() {
 	}
 	write(f.t, f.config, replaceText(f.t, replaceText(f.t, string(yaml), "gates: {", "gates: {max_fact_age: 40s, "), "77h", "78h"))
 	f.signal(syscall.SIGHUP)
-	f.until("the status names the changes", time.Minute, func() bool { return len(f.status().Unapplied) == 1 })
+	f.until("the status names the changes", time.Minute, func() bool { return len(f.status().Reminders(status.ConfigUnapplied)) == 1 })
 	_, shown, _ := f.ask("status", f.name)
 	f.t.Log(shown)
 	s := f.drive(5*time.Minute, func(s status.Status) bool {
 		write(f.t, f.release, "")
 		return offers("dual-write")(s)
 	})
-	if len(s.Unapplied) > 0 || !strings.Contains(s.Headline, "78") {
-		f.t.Errorf("the offer is %q, and not applied are: %v", s.Headline, s.Unapplied)
+	if len(s.Reminders(status.ConfigUnapplied)) > 0 || !strings.Contains(s.Story.Headline, "78") {
+		f.t.Errorf("the offer is %q, and not applied are: %v", s.Story.Headline, s.Reminders(status.ConfigUnapplied))
 	}
 }
 

@@ -162,7 +162,8 @@ func TestUpgradeHolds_EachHasAWayOn(t *testing.T) {
 		}
 	}
 	tr.blockedBy(plan.Raise, "3999", "node.id")
-	if conditions := tr.status().Conditions; !slices.ContainsFunc(conditions, func(c status.Condition) bool { return c.ID == status.ZooKeeperDown }) {
+	conditions := tr.status().Conditions()
+	if !slices.ContainsFunc(conditions, func(c status.Condition) bool { return c.ID == status.ZooKeeperDown }) {
 		t.Errorf("the conditions are %+v", conditions)
 	}
 	tr.must("migration", "skip", tr.name, "--plan", catalog.Features)

@@ -59,7 +59,8 @@ func scrapeMetrics(t *testing.T) string {
 	phase, at, zero, margin := cluster.DualWrite, time.Now(), 0.0, 1
 	s := status.Status{Name: "payments", Phase: &phase, RunStatus: status.Executing, ObservedAt: &at, ClientStall: &zero, Story: status.Story{State: status.StoryWorking},
 		Quorum: &quorum.Summary{Verdict: quorum.Healthy}, Soak: &status.Soak{Phase: phase}, Canary: &facts.Felt{}, Epochs: &status.Epochs{Margin: &margin},
-		Severity: status.SeverityCritical, Conditions: []status.Condition{{ID: status.QuorumUnavailable, Severity: status.SeverityCritical}, {ID: status.NodeDown, Severity: status.SeverityWarning}}}
+		Severity: status.SeverityCritical,
+		Problems: []status.Problem{{ID: status.QuorumUnavailable, Raised: true}, {ID: status.NodeDown, Raised: true}}}
 	server, err := httpapi.New(service{stubMachine: stubMachine{status: s}}, httpapi.Options{Listen: "127.0.0.1:0",
 		Messages: func() []notify.Count { return []notify.Count{{Migration: "payments", Receiver: "pager"}} }})
 	if err != nil {

@@ -83,7 +83,7 @@ func onlyFaultyIsBroken(t *testing.T, r *running, messages <-chan notify.Message
 		t.Error("the metrics do not report it")
 	}
 	if err := r.do("healthy", orchestrate.Command{Verb: orchestrate.Pause}); err != nil || r.status("healthy").Critical() {
-		t.Errorf("the other migration: %v, %+v", err, r.status("healthy").Conditions)
+		t.Errorf("the other migration: %v, %+v", err, r.status("healthy").Conditions())
 	}
 }
 

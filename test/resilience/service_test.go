@@ -116,7 +116,7 @@ func (r *running) await(name string, limit time.Duration, wanted func(status.Sta
 		select {
 		case <-news:
 		case <-timeout:
-			r.t.Fatalf("%s is still %s after %s: %s", name, s.RunStatus, limit, s.Headline)
+			r.t.Fatalf("%s is still %s after %s: %s", name, s.RunStatus, limit, s.Story.Headline)
 		}
 	}
 }
@@ -148,5 +148,5 @@ func (r *running) render(paths ...string) {
 }
 
 func broken(s status.Status) bool {
-	return len(s.Conditions) > 0 && s.Conditions[0].ID == status.MigrationBroken
+	return len(s.Conditions()) > 0 && s.Conditions()[0].ID == status.MigrationBroken
 }

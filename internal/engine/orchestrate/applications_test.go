@@ -15,7 +15,7 @@ import (
 )
 
 func warnsOfApplication(s status.Status) bool {
-	return slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == status.ApplicationStopped })
+	return slices.ContainsFunc(s.Conditions(), func(c status.Condition) bool { return c.ID == status.ApplicationStopped })
 }
 
 func hasSteadyGroup(s status.Status) bool { return s.Applications != nil && s.Applications.Groups == 1 }
@@ -54,16 +54,16 @@ func TestApplications(t *testing.T) {
 			f.expect("the warning", warnsOfApplication)
 			f.approve("ann", time.Time{})
 			f.restart().awaitPoll()
-			if s := f.expect("the offer", isOffered("finalize")); s.Headline != headline || s.Severity != status.SeverityWarning {
+			if s := f.expect("the offer", isOffered("finalize")); s.Story.Headline != headline || s.Severity != status.SeverityWarning {
 				f.t.Errorf("%+v", s.Story)
 			}
 			f.override(gates.Applications)
 			f.restart().awaitPoll()
 			s := f.expect("the dismissal", func(s status.Status) bool {
-				return len(s.Problems)+len(s.Overrides) == 0 && hasSteadyGroup(s) && s.Applications.Unknown == ""
+				return len(s.OpenProblems())+len(s.Overrides) == 0 && hasSteadyGroup(s) && s.Applications.Unknown == ""
 			})
-			if working, _ := s.Applications.Describe(); working != "0 of 1 group" || !slices.Contains(s.Reminders, "group billing is still stopped, after an override") {
-				f.t.Errorf("%s working, reminders %q", working, s.Reminders)
+			if working, _ := s.Applications.Describe(); working != "0 of 1 group" || !accepts(status.ApplicationStopped)(s) {
+				f.t.Errorf("%s working, problems %v", working, s.Problems)
 			}
 			f.c.StartApplication()
 			f.expect("the recovery", func(s status.Status) bool { return len(s.Applications.Unresolved()) == 0 })
@@ -71,7 +71,7 @@ func TestApplications(t *testing.T) {
 		"a critical group holds the roll but no revert": func(f *fixture) {
 			f.learnApplication("billing")
 			f.hangAtFirstRestart()
-			if s := f.expect("the warning", warnsOfApplication); s.Headline != headline || len(s.BrokersIn(cluster.KRaft)) != 1 {
+			if s := f.expect("the warning", warnsOfApplication); s.Story.Headline != headline || len(s.BrokersIn(cluster.KRaft)) != 1 {
 				f.t.Errorf("%v: %+v", s.BrokersIn(cluster.KRaft), s.Story)
 			}
 			f.stopsNothing(func() { f.restart().awaitPoll() })

@@ -50,7 +50,7 @@ func TestApproval_OperatorCannotApproveFinalizeOrRevert(t *testing.T) {
 		revert := requireRefusal(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load}), "no-digest")
 		_ = requireRefusal(t, as(config.Operator, orchestrate.Command{Verb: orchestrate.Revert, To: cluster.Load, Digest: revert.Plan.Digest}), "role")
 		if now := r.m.Status(); now.RunStatus != status.NeedsApproval {
-			t.Fatalf("a rejected command started a plan: %s", now.Headline)
+			t.Fatalf("a rejected command started a plan: %s", now.Story.Headline)
 		}
 		if err := as(config.Approver, orchestrate.Command{Verb: orchestrate.Advance, Digest: s.Plan.Digest}); err != nil {
 			t.Errorf("the approver was rejected: %v", err)
@@ -81,7 +81,7 @@ func TestApproval_FinalizeRequiresTwoUsers(t *testing.T) {
 		}
 		r.must(r.tryAs("bob", approve))
 		if now := r.m.Status(); now.RunStatus != status.Executing || now.Plan.Phase != cluster.Finalize || now.Approvals != nil {
-			t.Errorf("after bob: %s, %s, approvals %+v", now.RunStatus, now.Headline, now.Approvals)
+			t.Errorf("after bob: %s, %s, approvals %+v", now.RunStatus, now.Story.Headline, now.Approvals)
 		}
 		if run := fold(t, s).Run; run == nil || run.Actor != "bob" {
 			t.Errorf("run in the journal: %+v", run)
@@ -100,7 +100,7 @@ func TestApproval_RevertRequiresTwoUsers(t *testing.T) {
 		}
 		r.must(r.tryAs("bob", revert))
 		if now := r.m.Status(); now.RunStatus != status.Reverting {
-			t.Errorf("after bob: %s, %s", now.RunStatus, now.Headline)
+			t.Errorf("after bob: %s, %s", now.RunStatus, now.Story.Headline)
 		}
 	})
 }

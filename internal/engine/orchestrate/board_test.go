@@ -18,8 +18,8 @@ func TestStatus_PanicWhileBuildingMarksTheMigrationBroken(t *testing.T) {
 	m.rec.state.Run = &record.Run{Open: "roll", Plan: plan.Plan{Steps: []plan.Step{{ID: "roll", Kind: plan.Roll}}}} // without a batch
 	for range 2 {
 		m.publish()
-		if s := m.Status(); !s.Critical() || s.Conditions[0].ID != status.MigrationBroken || *s.Phase != cluster.Load {
-			t.Fatalf("%s: %+v", s.Severity, s.Conditions)
+		if s := m.Status(); !s.Critical() || s.Conditions()[0].ID != status.MigrationBroken || *s.Phase != cluster.Load {
+			t.Fatalf("%s: %+v", s.Severity, s.Conditions())
 		}
 	}
 }

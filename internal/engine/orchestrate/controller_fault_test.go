@@ -10,6 +10,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/gates"
 	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/statusdoc"
 )
 
 const numberFormatFault = `Encountered quorum controller fault: alterPartition: event failed with NumberFormatException (treated as UnknownServerException) at epoch 12 in 423 microseconds. Renouncing leadership and reverting to the last committed offset 812. java.lang.NumberFormatException: For input string: "many"`
@@ -26,8 +27,9 @@ func TestStatus_ReportsControllerFaultBeforeWaitingBroker(t *testing.T) {
 		d.c.FailLeaders(numberFormatFault)
 		d.reach(detailHas("; waiting: no-controller-fault fail: controller 300"))
 		st := d.m.Status()
-		if !strings.Contains(st.Detail, `For input string: \"many\"`) || strings.Contains(st.Detail, gates.CaughtUp) || !strings.Contains(st.Next, "a number that Kafka cannot parse") {
-			t.Errorf("headline %q\nnext %q", st.Detail, st.Next)
+		if !strings.Contains(st.Detail, `For input string: \"many\"`) || strings.Contains(st.Detail, gates.CaughtUp) ||
+			!strings.Contains(statusdoc.Of(st).Next, "a number that Kafka cannot parse") {
+			t.Errorf("headline %q\nnext %q", st.Detail, statusdoc.Of(st).Next)
 		}
 		st = d.blocked(30 * time.Minute)
 		if !strings.Contains(st.Blocked.What, ": no-controller-fault fail: controller 300") || !strings.Contains(st.Blocked.ToDo, "a number that Kafka cannot parse") {

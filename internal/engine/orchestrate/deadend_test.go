@@ -78,7 +78,7 @@ func TestBlocked_SomeOfferedCommandLeadsOn(t *testing.T) {
 					_, blocked := tr.await(time.Minute, hasRunStatus(status.Finished)) // the proof needs a poll after the failure
 					ways := tr.waysOn(blocked)
 					if len(ways) == 0 {
-						tr.t.Fatalf("a dead end: %s", blocked.Headline)
+						tr.t.Fatalf("a dead end: %s", blocked.Story.Headline)
 					}
 					way, offered := ways[command]
 					if !offered {

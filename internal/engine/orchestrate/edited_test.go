@@ -13,6 +13,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/statusdoc"
 )
 
 // In dual-write somebody edits a broker's file on purpose: an alarm blocks. The
@@ -95,8 +96,9 @@ func TestEdits_AnAlarmIsAboutTheDangerousOneAndAnAcceptedOneNeedsARestart(t *tes
 		accept.Digest = refusal.Plan.Digest
 		f.do(accept)
 		pending := func(s status.Status) bool { return s.Nodes[0].RestartPending }
-		if s = f.expect("the offer", isOffered("hybrid")); !pending(s) || s.Nodes[1].RestartPending || !strings.Contains(s.Next, "restarts broker 1") {
-			f.t.Errorf("%+v: %s", s.Nodes, s.Next)
+		s = f.expect("the offer", isOffered("hybrid"))
+		if !pending(s) || s.Nodes[1].RestartPending || !strings.Contains(statusdoc.Of(s).Next, "restarts broker 1") {
+			f.t.Errorf("%+v: %s", s.Nodes, statusdoc.Of(s).Next)
 		}
 		if f.approve("ann", time.Time{}); pending(f.expect("the next offer", isOffered("dual-write"))) {
 			f.t.Error("the restart is still pending")

@@ -18,6 +18,7 @@ import (
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/statusdoc"
 )
 
 const (
@@ -187,7 +188,7 @@ func (tr *trial) look() {
 		tr.missing = fmt.Sprintf("blocked without saying what and what to do: %+v", s.Blocked)
 	case strings.HasSuffix(strings.TrimSpace(s.Detail), ":"):
 		tr.missing = fmt.Sprintf("status %s gives no reason: %q", s.RunStatus, s.Detail)
-	case s.RunStatus != status.Finished && strings.TrimSpace(s.Next) == "":
+	case s.RunStatus != status.Finished && strings.TrimSpace(statusdoc.Of(s).Next) == "":
 		tr.missing = fmt.Sprintf("status %s does not say what comes next: %q", s.RunStatus, s.Detail)
 	}
 }

@@ -55,7 +55,7 @@ func TestSurfaces_TheFirstActionRestoresHealth(t *testing.T) {
 				for range 40 {
 					time.Sleep(30 * time.Second)
 					s := f.m.Status()
-					if isOffered("dual-write")(s) && len(s.Problems) == 0 && f.c.BrokersServeIn(cluster.KRaft) {
+					if isOffered("dual-write")(s) && len(s.OpenProblems()) == 0 && f.c.BrokersServeIn(cluster.KRaft) {
 						return
 					}
 					if len(s.Actions()) > 0 {

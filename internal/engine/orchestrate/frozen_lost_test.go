@@ -44,7 +44,7 @@ func restartFrozenLeaderAfter(t *testing.T, delay time.Duration) {
 		if !asks(s) || !strings.Contains(s.Story.ToDo, "unclean.leader.election.enable") || s.Story.State == status.StoryWaiting {
 			t.Fatalf("after %s: %+v", waited, s.Story)
 		}
-		for _, condition := range s.Conditions {
+		for _, condition := range s.Conditions() {
 			if (condition.ID == status.UnderMinISR || condition.ID == status.CanaryCannotWrite) && !strings.HasPrefix(s.Story.ToDo, condition.Action) {
 				t.Fatalf("after %s, %s advises %q, and the banner %q", waited, condition.ID, condition.Action, s.Story.ToDo)
 			}

@@ -23,19 +23,19 @@ func TestLeftovers_AreListedWhileTheClusterHasThem(t *testing.T) {
 	withScramDeletion(t, isOffered("finalize"), 0, func(h *fixture) {
 		lists := func(text string) bool {
 			time.Sleep(time.Minute) // virtual: several polls
-			return slices.ContainsFunc(h.m.Status().Reminders, func(r string) bool { return strings.Contains(r, text) })
+			return slices.ContainsFunc(h.m.Status().Reminders(), func(r string) bool { return strings.Contains(r, text) })
 		}
 		if lists("migrator-guard-") || lists(configgen.SuspendedRebalancing) {
-			h.t.Errorf("changes that are still needed are listed: %q", h.m.Status().Reminders)
+			h.t.Errorf("changes that are still needed are listed: %q", h.m.Status().Reminders())
 		}
 		h.reach(func(s status.Status) bool { return s.RunStatus == status.Finished })
 		if !lists("migrator-guard-") || lists(configgen.SuspendedRebalancing) {
-			h.t.Errorf("after finalize: %q, want only the guard users", h.m.Status().Reminders)
+			h.t.Errorf("after finalize: %q, want only the guard users", h.m.Status().Reminders())
 		}
 		h.c.DeleteScramGuards()
 		h.c.EditLine(h.cfg.Inventory().Controllers[0].ID, configgen.SuspendedRebalancing) // as a manual finalization leaves it
 		if lists("migrator-guard-") || !lists(configgen.SuspendedRebalancing) {
-			h.t.Errorf("got %q, want only the suspended rebalancing", h.m.Status().Reminders)
+			h.t.Errorf("got %q, want only the suspended rebalancing", h.m.Status().Reminders())
 		}
 	})
 }
@@ -51,13 +51,14 @@ func TestLeftovers_OfAManualFinalizationAreRemovedByFinalize(t *testing.T) {
 				}
 				ok, s := f.attend(10*time.Minute, func(s status.Status) bool { return isOffered("finalize")(s) && *s.Phase == cluster.Finalize }, f.acceptOrRetry)
 				f.require("the cleanup is offered", ok, s)
-				if reminders := strings.Join(s.Reminders, " "); !strings.Contains(reminders, configgen.SuspendedRebalancing) || !strings.Contains(reminders, "canary topic") {
-					f.t.Errorf("the leftovers are not listed: %q", s.Reminders)
+				reminders := strings.Join(s.Reminders(), " ")
+				if !strings.Contains(reminders, configgen.SuspendedRebalancing) || !strings.Contains(reminders, "canary topic") {
+					f.t.Errorf("the leftovers are not listed: %q", s.Reminders())
 				}
 				f.reach(hasRunStatus(status.Finished))
 				time.Sleep(time.Minute)
-				if file := f.c.FileOf(3001); len(f.m.Status().Reminders) > 0 || bytes.Contains(file, []byte("999999999")) {
-					f.t.Errorf("after the plan: %q\n%s", f.m.Status().Reminders, file)
+				if file := f.c.FileOf(3001); len(f.m.Status().Reminders()) > 0 || bytes.Contains(file, []byte("999999999")) {
+					f.t.Errorf("after the plan: %q\n%s", f.m.Status().Reminders(), file)
 				}
 			})
 		})
@@ -91,7 +92,7 @@ func TestLeftovers_ARevertDeletesTheGuards(t *testing.T) {
 		time.Sleep(time.Minute)
 		before, _ := h.m.Facts().ZKGuards.Get()
 		h.must(turnBack(h.t.Context(), h.m, h.m.Status().Name, cluster.Initial))
-		reminders := h.reach(isOffered("initial")).Reminders
+		reminders := h.reach(isOffered("initial")).Reminders()
 		if after, _ := h.m.Facts().ZKGuards.Get(); len(before) == 0 || len(after) > 0 || len(reminders) != 1 || !strings.Contains(reminders[0], "--delete --topic "+h.cfg.Canary.Topic) {
 			h.t.Errorf("guards %v before and %v after the revert; reminders %q", before, after, reminders)
 		}
@@ -106,8 +107,8 @@ func TestLeftovers_ALineThatWasDeletedWithoutARestartIsStillInEffect(t *testing.
 			f.must(f.c.PutFile(n.ID, regexp.MustCompile(`(?m)^(#|zookeeper\.|leader\.imbalance).*\n`).ReplaceAll(f.c.FileOf(n.ID), nil)))
 		}
 		ok, s := f.attend(10*time.Minute, func(s status.Status) bool { return isOffered("finalize")(s) && *s.Phase == cluster.Finalize }, f.acceptOrRetry)
-		if f.require("the cleanup is offered", ok, s); !strings.Contains(strings.Join(s.Reminders, " "), configgen.SuspendedRebalancing) {
-			f.t.Errorf("reminders: %q", s.Reminders)
+		if f.require("the cleanup is offered", ok, s); !strings.Contains(strings.Join(s.Reminders(), " "), configgen.SuspendedRebalancing) {
+			f.t.Errorf("reminders: %q", s.Reminders())
 		}
 		f.reach(hasRunStatus(status.Finished))
 		if effective, _ := f.c.Settings(3001); len(effective) == 0 || strings.Contains(fmt.Sprint(effective), "999999999") {

@@ -52,8 +52,8 @@ func TestUnlisted_IsCriticalForAControllerAndDuringFinalize(t *testing.T) {
 				h.reach(c.at)
 				h.restartWithout(c.id)
 				time.Sleep(time.Minute)
-				if s := h.m.Status(); !slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == status.SafetyAlarm }) {
-					t.Errorf("the conditions are %+v: %s", s.Conditions, s.Detail)
+				if s := h.m.Status(); !slices.ContainsFunc(s.Conditions(), func(c status.Condition) bool { return c.ID == status.SafetyAlarm }) {
+					t.Errorf("the conditions are %+v: %s", s.Conditions(), s.Detail)
 				}
 			})
 		})

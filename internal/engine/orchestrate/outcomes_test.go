@@ -15,7 +15,7 @@ import (
 
 func raises(id status.ConditionID) func(status.Status) bool {
 	return func(s status.Status) bool {
-		return slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == id })
+		return slices.ContainsFunc(s.Conditions(), func(c status.Condition) bool { return c.ID == id })
 	}
 }
 

@@ -100,7 +100,7 @@ func TestOverride_CoversOnlyItsSituation(t *testing.T) {
 			f.c.LoadSlowly(1, time.Minute)
 			f.give(orchestrate.Resume)
 			f.expect("the alert", func(s status.Status) bool {
-				return slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == status.UnderMinISR })
+				return slices.ContainsFunc(s.Conditions(), func(c status.Condition) bool { return c.ID == status.UnderMinISR })
 			})
 		},
 		"applies to the running plan": func(f *fixture) {

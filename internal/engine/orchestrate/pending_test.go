@@ -12,6 +12,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/statusdoc"
 )
 
 // requestRevert gives the first approval and returns the command for the second.
@@ -31,8 +32,8 @@ func TestPendingRevert_ReplacesTheForwardPlan(t *testing.T) {
 		if label, _ := s.Label(); label != status.StateNeedsApproval || s.Story.State != status.StoryYourTurn || s.Plan != nil {
 			t.Errorf("label %q, state %s, plan %v", label, s.Story.State, s.Plan)
 		}
-		if want := "migrator revert simulated --to load"; s.Story.Act.CLI != want || !strings.Contains(s.Next, want) {
-			t.Errorf("the second approver is told %q and %q, want %q", s.Story.Act.CLI, s.Next, want)
+		if want := "migrator revert simulated --to load"; s.Story.Act.CLI != want || !strings.Contains(statusdoc.Of(s).Next, want) {
+			t.Errorf("the second approver is told %q and %q, want %q", s.Story.Act.CLI, statusdoc.Of(s).Next, want)
 		}
 		r.requireNoWaveOffers()
 		for _, forward := range []orchestrate.Command{{Verb: orchestrate.Advance, Digest: offered.Plan.Digest}, {Verb: orchestrate.Drill, Kind: "clean"}} {

@@ -133,7 +133,7 @@ func TestRecovery_ADrillBringsItsControllerBackAndWaitsForTheWindow(t *testing.T
 		}
 		s.startsNothing(time.Until(minute(59)))
 		if st := s.m.Status(); st.Hold == nil || st.Severity != status.SeverityNone {
-			s.t.Errorf("hold %+v, conditions %+v", st.Hold, st.Conditions)
+			s.t.Errorf("hold %+v, conditions %+v", st.Hold, st.Conditions())
 		}
 		s.finishes()
 	})
@@ -149,7 +149,7 @@ func TestPause_HoldsAnOpenStepThatHasStoppedNothing(t *testing.T) {
 		s.c.Lag(other, false)
 		s.startsNothing(10 * time.Minute)
 		if st := s.m.Status(); st.RunStatus != status.Paused || st.Severity != status.SeverityNone {
-			s.t.Errorf("%s, conditions %+v", st.RunStatus, st.Conditions)
+			s.t.Errorf("%s, conditions %+v", st.RunStatus, st.Conditions())
 		}
 		s.do(orchestrate.Command{Verb: orchestrate.Resume})
 		s.finishes()

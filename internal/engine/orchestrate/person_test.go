@@ -122,7 +122,7 @@ func TestAPersonsMistakeIsNamedAndHoldsEverything(t *testing.T) {
 				}
 				time.Sleep(10 * time.Minute)
 				if now := r.m.Status(); now.RunStatus != status.Blocked || now.Step == nil || now.Step.ID != "roll-broker-2" {
-					t.Errorf("it went on to %s %v", now.RunStatus, now.Headline)
+					t.Errorf("it went on to %s %v", now.RunStatus, now.Story.Headline)
 				}
 				right.Store(true)
 				if ok, last := r.await(30*time.Minute, func(st status.Status) bool { return len(st.Manual) == 0 }); !ok {

@@ -12,6 +12,7 @@ import (
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/statusdoc"
 )
 
 // fakeServiceManagers reports which controller does not start at boot.
@@ -55,7 +56,7 @@ func TestRebootCheck_ReportsDisabledNodesInEveryPhase(t *testing.T) {
 		a := &fakeServiceManagers{}
 		checksReboots := withDeps(func(d *orchestrate.Deps) { d.StaysOff = a.findDisabled })
 		r := newFixture(t, c, s).start(checksReboots)
-		isReported := func() bool { return strings.Contains(r.m.Status().Next, "systemctl enable kafka") }
+		isReported := func() bool { return strings.Contains(statusdoc.Of(r.m.Status()).Next, "systemctl enable kafka") }
 		if ok, last := r.await(time.Hour, hasRunStatus(status.NeedsApproval)); !ok || a.change(0, false) > 0 {
 			t.Fatalf("%s; %d queries before the controllers were provisioned", last.Detail, a.change(0, false))
 		}
@@ -73,12 +74,12 @@ func TestRebootCheck_ReportsDisabledNodesInEveryPhase(t *testing.T) {
 		a.change(c.Migration().Inventory().Controllers[0].ID, false)
 		time.Sleep(2 * time.Hour)
 		if !isReported() {
-			t.Errorf("disabled controller is not reported after a service restart and a failed first query: %q", r.m.Status().Next)
+			t.Errorf("disabled controller is not reported after a service restart and a failed first query: %q", statusdoc.Of(r.m.Status()).Next)
 		}
 		a.change(0, false)
 		time.Sleep(10 * time.Minute)
 		if isReported() {
-			t.Errorf("controller is still reported after it was enabled: %q", r.m.Status().Next)
+			t.Errorf("controller is still reported after it was enabled: %q", statusdoc.Of(r.m.Status()).Next)
 		}
 		before := a.change(0, false)
 		time.Sleep(12 * time.Hour)

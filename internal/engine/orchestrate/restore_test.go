@@ -61,7 +61,7 @@ func (f *fixture) expectRestored(id int32, before nodeState) status.Status {
 	if now := f.stateOfNode(id); now != before {
 		f.t.Errorf("node %d is %+v, and was %+v", id, now, before)
 	}
-	if len(s.Problems) != 1 || s.Commands()[0].Verb != "retry" {
+	if len(s.Faults()) != 1 || s.Commands()[0].Verb != "retry" {
 		f.t.Errorf("problems: %+v", s.Problems)
 	}
 	return s

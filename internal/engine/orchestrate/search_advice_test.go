@@ -93,7 +93,7 @@ func (r *searchRun) keepRepair() bool {
 // may have replaced the step that refused to start it without the migration flag.
 func (r *searchRun) controllerLeftDown(st status.Status) int32 {
 	replaced := r.step.Mode == cluster.KRaftMigrating && r.orders().Revert
-	for _, c := range st.Conditions {
+	for _, c := range st.Conditions() {
 		if replaced && c.ID == status.NodeDown && fails(gates.QuorumFormed)(st) {
 			return c.Nodes[0]
 		}

@@ -315,7 +315,7 @@ func (r *searchRun) observe() {
 // asksForStart reports that the status leaves a stopped node to the operator.
 func (r *searchRun) asksForStart(st status.Status) bool {
 	if st.Blocked == nil { // a revert has replaced the blocked step
-		return r.orders().Revert && slices.ContainsFunc(st.Conditions, func(c status.Condition) bool { return c.ID == status.NodeDown })
+		return r.orders().Revert && slices.ContainsFunc(st.Conditions(), func(c status.Condition) bool { return c.ID == status.NodeDown })
 	}
 	return !st.Blocked.Automatic || !r.orders().PausedAt.IsZero()
 }

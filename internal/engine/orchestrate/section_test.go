@@ -33,7 +33,7 @@ func (f *fixture) requireBrokerController() {
 
 func hasCondition(id status.ConditionID) func(status.Status) bool {
 	return func(st status.Status) bool {
-		return st.Critical() && slices.ContainsFunc(st.Conditions, func(c status.Condition) bool { return c.ID == id })
+		return st.Critical() && slices.ContainsFunc(st.Conditions(), func(c status.Condition) bool { return c.ID == id })
 	}
 }
 

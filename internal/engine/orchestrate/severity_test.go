@@ -13,7 +13,7 @@ import (
 )
 
 func has(s status.Status, id status.ConditionID) bool {
-	return slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == id })
+	return slices.ContainsFunc(s.Conditions(), func(c status.Condition) bool { return c.ID == id })
 }
 
 // wantedSeverity is spelled out, so that the product is not compared with itself.
@@ -28,7 +28,7 @@ func wantedSeverity(id status.ConditionID) status.Severity {
 func watchConditions(t *testing.T, r *fixture) {
 	go func() {
 		if raised, s := r.await(24*time.Hour, func(s status.Status) bool { return s.Severity != status.SeverityNone }); raised {
-			t.Errorf("%s during %q: %+v", s.Severity, s.Detail, s.Conditions)
+			t.Errorf("%s during %q: %+v", s.Severity, s.Detail, s.Conditions())
 		}
 	}()
 }
@@ -140,15 +140,16 @@ func TestSeverity_OutageIsReportedAndResolvedInEveryPhase(t *testing.T) {
 						return
 					}
 					if severity := wantedSeverity(o.want); !raised || s.Severity != severity {
-						t.Fatalf("severity %s, want %s with %s: %+v", s.Severity, severity, o.want, s.Conditions)
+						t.Fatalf("severity %s, want %s with %s: %+v", s.Severity, severity, o.want, s.Conditions())
 					}
 					lead, _ := s.Lead() // a certain cause leads before its own delay has passed
-					if s.Critical() && s.Story.State != status.StoryStopped && s.Story.Headline != s.Conditions[0].Headline && !slices.Contains(lead.Explains, s.Conditions[0].ID) {
+					outage := s.Critical() && s.Story.State != status.StoryStopped
+					if outage && s.Story.Headline != s.Conditions()[0].Headline && !slices.Contains(lead.Explains, s.Conditions()[0].ID) {
 						t.Errorf("the headline is %q during the outage", s.Story.Headline)
 					}
 					o.end(c)
 					if resolved, s := tr.await(2*time.Minute, func(s status.Status) bool { return s.Severity == status.SeverityNone }); !resolved {
-						t.Errorf("not resolved: %+v", s.Conditions)
+						t.Errorf("not resolved: %+v", s.Conditions())
 					}
 				})
 			})
@@ -185,7 +186,7 @@ func TestSeverity_MigrationFaults(t *testing.T) {
 				tr.reachUnblocked(turn{offered: tc.at}.here)
 				tc.fault(tr)
 				if raised, s := tr.await(5*time.Minute, func(s status.Status) bool { return has(s, tc.want) }); !raised || s.Severity != wantedSeverity(tc.want) {
-					t.Fatalf("severity %s with %+v, want %s (%s)", s.Severity, s.Conditions, tc.want, s.Detail)
+					t.Fatalf("severity %s with %+v, want %s (%s)", s.Severity, s.Conditions(), tc.want, s.Detail)
 				}
 			})
 		})

@@ -88,7 +88,7 @@ func TestSmallCluster_SecondBrokerFailsDuringPlannedDowntime(t *testing.T) {
 		restarting := h.reach(brokerStopped).Step.Batch[0]
 		h.c.Crash(3-restarting, true)
 		h.expect("an outage that includes the announced partitions", func(s status.Status) bool {
-			return s.Blocked == nil && slices.ContainsFunc(s.Conditions, func(c status.Condition) bool {
+			return s.Blocked == nil && slices.ContainsFunc(s.Conditions(), func(c status.Condition) bool {
 				return c.ID == status.PartitionsOffline && strings.Contains(c.Cause, "strict-0")
 			})
 		})

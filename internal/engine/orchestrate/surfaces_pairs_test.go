@@ -132,7 +132,7 @@ func (r *pairRun) hiddenHarm(s status.Status) []string {
 	}
 	blinded := slices.ContainsFunc(r.faults, func(fault string) bool { return strings.HasSuffix(fault, " facts") })
 	lasts := func(id status.ConditionID) bool {
-		seen := !blinded || slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == id })
+		seen := !blinded || slices.ContainsFunc(s.Conditions(), func(c status.Condition) bool { return c.ID == id })
 		return seen && !slices.ContainsFunc(r.truths[len(r.truths)-25:], func(t truth) bool { return !t.has[id] })
 	}
 	worstFirst := [][]status.ConditionID{{status.BrokersUnavailable, status.PartitionsOffline}, {status.UnderMinISR}, {status.CanaryCannotWrite, status.QuorumUnavailable, status.ZooKeeperUnavailable}}

@@ -15,6 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/dryrun"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
@@ -27,6 +28,7 @@ import (
 	"migrator/internal/preflight/readiness"
 	"migrator/internal/rehearse/simcluster"
 	"migrator/internal/server/notify"
+	"migrator/internal/server/statusdoc"
 	"migrator/test/headlines"
 	"migrator/web"
 )
@@ -161,7 +163,7 @@ func contradictions(s status.Status) (out []string) {
 	if s.Blocked != nil {
 		advice = append(advice, s.Blocked.ToDo)
 	}
-	for _, p := range s.Problems {
+	for _, p := range s.Faults() {
 		rule(p.Recovering && (p.Command != nil || !needsNoAction(p.Action)), "a recovering problem asks for something")
 		rule(!headlines.Documented(p.Headline), "docs/troubleshooting.md lacks "+p.Headline)
 		advice = append(advice, p.Cause, p.Action)
@@ -176,7 +178,8 @@ func contradictions(s status.Status) (out []string) {
 	rule(s.Story.Back != (s.Revert.Availability == status.RevertInProgress), "only one of banner and revert is in progress")
 	rule(s.Revert.Note == "" && (s.Revert.Discouraged() || s.Revert.Availability == status.RevertUnavailable), "the revert has no reason")
 	for _, g := range s.Gates {
-		rule(len(s.Problems) == 0 && s.Story.State == status.StoryWorking && g.Verdict == "fail" && !g.Pending, "a gate fails although nothing is wrong")
+		calm := len(s.OpenProblems()) == 0 && s.Story.State == status.StoryWorking
+		rule(calm && g.Verdict == "fail" && !g.Pending, "a gate fails although nothing is wrong")
 		advice = append(advice, g.ToDo)
 	}
 	for _, command := range quotedCommand.FindAllString(strings.Join(advice, "\n"), -1) {
@@ -230,10 +233,16 @@ func disagreements(t *testing.T, s status.Status) (out []string) {
 	if words := strings.Fields(closedBanner(overviewHTML)); len(words) > 60 {
 		out = append(out, fmt.Sprintf("the banner has %d words", len(words)))
 	}
-	if len(s.Problems) == 0 {
+	shows("the overview", overview, s.Reminders()...)
+	shows("the terminal", terminal, s.Reminders()...)
+	for _, p := range lists.Filter(s.Problems, func(p status.Problem) bool { return p.Accepted }) {
+		shows("the closed banner", closedBanner(overviewHTML), p.Headline)
+		shows("the terminal", terminal, p.Headline)
+	}
+	if len(s.OpenProblems()) == 0 {
 		return out
 	}
-	p := s.Problems[0]
+	p := s.OpenProblems()[0]
 	var actions []string
 	for _, r := range s.Remedies {
 		actions = append(actions, r.Action)
@@ -250,13 +259,13 @@ func disagreements(t *testing.T, s status.Status) (out []string) {
 		said = append(said, r.Action)
 	}
 	if s.Story.Problem != "" {
-		shows("headline and next", s.Headline+s.Next, append(said, p.Headline)...)
+		shows("headline and next", s.Story.Headline+statusdoc.Of(s).Next, append(said, p.Headline)...)
 		said = append(said, p.Cause)
 		for _, c := range s.Commands() {
 			said = append(said, c.CLI)
 		}
 	}
-	for _, each := range s.Problems {
+	for _, each := range s.Faults() {
 		said = append(append(said, each.Headline), each.Diff...)
 		shows("the overview", overviewHTML, `href="/manual/`+each.Manual+`"`)
 	}

@@ -30,7 +30,7 @@ func (f *fixture) reachQuietly(good func(status.Status) bool) status.Status {
 	alerts := func(s status.Status) bool { return s.Severity != status.SeverityNone || s.Blocked != nil }
 	s := f.reach(func(s status.Status) bool { return alerts(s) || good(s) })
 	if alerts(s) {
-		f.t.Fatalf("a false alarm: %+v\n%+v\n%s", s.Story, s.Conditions, tail(f.store, 6))
+		f.t.Fatalf("a false alarm: %+v\n%+v\n%s", s.Story, s.Conditions(), tail(f.store, 6))
 	}
 	return s
 }

@@ -36,7 +36,7 @@ func TestTakeover_FaultsDuringTheHold(t *testing.T) {
 		},
 		"the placeholder is deleted manually": func(f *fixture) {
 			namesIt := func(s status.Status) bool {
-				return slices.ContainsFunc(s.Reminders, func(r string) bool { return strings.Contains(r, "delete "+cluster.HoldZnode) })
+				return slices.ContainsFunc(s.Reminders(), func(r string) bool { return strings.Contains(r, "delete "+cluster.HoldZnode) })
 			}
 			f.pauseAfterTheRestarts()
 			f.expect("the reminder", namesIt)

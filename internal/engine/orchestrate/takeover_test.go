@@ -32,7 +32,7 @@ func TestTakeover_OnHold(t *testing.T) {
 		"it outlasts a restart of the service, and waits for full ISRs": func(f *fixture) {
 			f.pauseAfterBrokers(4)
 			f.restart().awaitPoll()
-			if s := f.staysOnHold(); len(s.Problems) > 0 {
+			if s := f.staysOnHold(); len(s.Faults()) > 0 {
 				f.t.Errorf("a false alarm: %s\n%s", banner(s), notPassing(s))
 			}
 			f.c.Lag(2, true)
@@ -45,7 +45,7 @@ func TestTakeover_OnHold(t *testing.T) {
 		},
 		"a pause before the last broker is quiet": func(f *fixture) {
 			f.pauseAfterBrokers(3)
-			if s := f.staysOnHold(); len(s.Problems) > 0 {
+			if s := f.staysOnHold(); len(s.Faults()) > 0 {
 				f.t.Errorf("a false alarm: %s", banner(s))
 			}
 		},

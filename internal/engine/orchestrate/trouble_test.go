@@ -70,7 +70,7 @@ func TestFullJournal_BlocksEverythingButAStart(t *testing.T) {
 				full, intents := f.store.Len()+room, f.entries(record.KindIntent)
 				f.onEntry.Store(new(func(record.Body) { f.store.Fill(f.store.Len() >= full) }))
 				if s := f.blocked(f.timeout); !has(s, status.MigrationBroken) {
-					f.t.Errorf("conditions %+v, want %s", s.Conditions, status.MigrationBroken)
+					f.t.Errorf("conditions %+v, want %s", s.Conditions(), status.MigrationBroken)
 				}
 				time.Sleep(time.Minute)
 				f.wantRefusal(orchestrate.Command{Verb: orchestrate.Retry}, "journal", 3)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
@@ -34,10 +35,7 @@ func adoptionState(in *Input) string {
 	if open := in.Course.Adoption.Nodes(planner.Correction.AllowsEveryone); len(open) > 0 && in.Snapshot.Migrated() {
 		state = humanize.Sentences("ACLs are not enforced: the brokers' authorizer is missing on "+nodeList(*in, open), state)
 	}
-	var keys []string
-	for _, c := range in.Course.Adoption.Corrections {
-		keys = append(keys, c.Keys...)
-	}
+	keys := lists.FlatMap(in.Course.Adoption.Corrections, func(c planner.Correction) []string { return c.Keys })
 	if slices.Sort(keys); len(keys) > 0 {
 		state = humanize.Sentences(state, "Configs to correct: "+sanitize.Line(humanize.List(slices.Compact(keys), 8)))
 	}
@@ -59,7 +57,7 @@ func halfReverted(in *Input, _ []Problem) []Problem {
 	if !unattended || !stopped || !rolledBack {
 		return nil
 	}
-	return []Problem{Problem{ID: "half-reverted", causeID: "quorum", rank: halting, needsOperator: true, Explains: []ConditionID{QuorumUnavailable, NodeDown},
+	return []Problem{Problem{causeID: "quorum", rank: halting, needsOperator: true, Explains: []ConditionID{QuorumUnavailable, NodeDown},
 		Headline: "A manual rollback is incomplete.", Cause: quorum.SupersededReason}.
 		running("Do not start a controller. Complete the rollback with %s.", revertAct(in, cluster.Initial))}
 }

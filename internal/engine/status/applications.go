@@ -1,12 +1,13 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases"
@@ -34,7 +35,8 @@ func applicationsOf(in *Input) *Applications {
 
 // Describe returns the current state in a few words, and the details.
 func (a Applications) Describe() (value, note string) {
-	open := a.Unresolved()
+	doubtful := lists.Filter(a.Incidents, func(i traffic.Incident) bool { return i.Unwatched })
+	open := slices.Concat(a.Unresolved(), doubtful)
 	working := func(kind traffic.Kind, all int) string {
 		return fmt.Sprintf("%s of %s %s%s", humanize.Thousands(all-traffic.Count(open, kind)), humanize.Thousands(all), kind, humanize.Plural(all, "", "s"))
 	}
@@ -45,12 +47,12 @@ func (a Applications) Describe() (value, note string) {
 		value, note = working(traffic.Group, a.Groups), "and "+working(traffic.Topic, a.Topics)
 	case a.Topics > 0:
 		value = working(traffic.Topic, a.Topics)
-	case a.Learning:
-		value = "Learning"
 	default:
-		value = "None active"
+		value = cmp.Or(textIf(a.Learning, "Learning"), "None active")
 	}
-	return value, strings.Trim(note+"; "+a.Unwatched(), "; ")
+	names := lists.Distinct(lists.Map(doubtful, func(i traffic.Incident) string { return i.Application.String() }))
+	unsteady := textIf(len(names) > 0, "not steady since a stop, and so not watched: "+humanize.List(names, namedAtOnce))
+	return value, lists.Join("; ", note, a.Unwatched(), unsteady)
 }
 
 // WatchedApplication is a consumer group or a topic with its state.
@@ -62,75 +64,43 @@ type WatchedApplication struct {
 
 // List returns the watched applications, those with an incident first.
 func (a *Applications) List() []WatchedApplication {
-	out := []WatchedApplication{}
-	if a == nil {
-		return out
-	}
-	listed := map[traffic.Application]bool{}
+	a = cmp.Or(a, &Applications{})
+	out, listed := []WatchedApplication{}, map[traffic.Application]bool{}
 	for _, i := range a.Unresolved() {
-		state := "stopped"
-		if i.Overridden() {
-			state = "overridden"
-		} else if i.Rewound {
-			state = "rewound"
-		}
+		state := cmp.Or(textIf(i.Overridden(), "overridden"), textIf(i.Rewound, "rewound"), "stopped")
 		out, listed[i.Application] = append(out, WatchedApplication{i.Application, state, i.String()}), true
 	}
-	state := "working"
-	if a.Unknown != "" {
-		state = "unknown"
-	}
-	for _, id := range a.Watched {
-		if !listed[id] {
-			out = append(out, WatchedApplication{Application: id, State: state})
-		}
+	for _, id := range lists.Filter(a.Watched, func(id traffic.Application) bool { return !listed[id] }) {
+		unwatched := slices.ContainsFunc(a.Incidents, func(i traffic.Incident) bool { return i.Application == id && i.Unwatched })
+		out = append(out, WatchedApplication{Application: id, State: cmp.Or(textIf(a.Unknown != "" || unwatched, "unknown"), "working")})
 	}
 	return out
 }
 
-// overriddenStops keeps an application visible from its override until it continues.
-func overriddenStops(in *Input) []string {
-	var stops []string
-	for _, i := range in.Traffic.Incidents {
-		if i.Overridden() {
-			stops = append(stops, i.Application.String())
-		}
+func findStoppedApplications(in *Input) reading {
+	subjects := func(matches func(traffic.Incident) bool) []subject {
+		return namedSubjects(lists.Map(lists.Filter(in.Traffic.Incidents, matches), traffic.Incident.Subject))
 	}
-	if len(stops) == 0 || in.State.Finished {
-		return nil
-	}
-	return []string{humanize.List(stops, namedAtOnce) + humanize.Plural(len(stops), " is", " are") + " still stopped, after an override"}
+	dismissed := func(i traffic.Incident) bool { return i.Dismissed }
+	return reading{affected: subjects(traffic.Incident.Open), accepted: subjects(traffic.Incident.Overridden), planned: subjects(dismissed)}.
+		while(!in.State.Finished)
 }
 
-func findStoppedApplications(in *Input) (subjects []subject, known bool) {
-	for _, i := range in.Traffic.Open() {
-		if !in.State.Finished {
-			subjects = append(subjects, subject{name: i.Subject()})
-		}
-	}
-	return subjects, true
-}
-
-func describeStoppedApplications(in *Input, _ []subject) Problem {
-	open := in.Traffic.Open()
-	first := max(0, slices.IndexFunc(open, func(i traffic.Incident) bool { return i.Critical }))
-	i := open[first]
+func describeStoppedApplications(in *Input, subjects []subject) Problem {
+	all := lists.Filter(in.Traffic.Incidents, func(i traffic.Incident) bool { return slices.Contains(subjects, subject{name: i.Subject()}) })
+	first := max(0, slices.IndexFunc(all, func(i traffic.Incident) bool { return i.Critical }))
+	i := all[first]
 	gate := gates.GateOfIncident(i)
-	p := Problem{rank: urgent, Since: i.Since, Gates: []string{gate}, needsOperator: i.Critical,
-		Headline: humanize.Capitalize(i.String()) + ".", Cause: evidenceOf(i), Action: gates.ApplicationRemedy(in.Name, gate)}
-	var others []string
-	for _, other := range slices.Delete(open, first, first+1) {
-		others = append(others, other.Application.String())
-	}
-	if len(others) > 0 {
-		p.Cause = humanize.Sentences(p.Cause, "Also affected: "+humanize.List(others, namedAtOnce)+".")
-	}
+	others := lists.Map(slices.Delete(all, first, first+1), func(other traffic.Incident) string { return other.Application.String() })
+	p := Problem{rank: urgent, Since: i.Since, Gates: []string{gate}, needsOperator: i.Critical, holdsNothing: !i.Critical,
+		Headline: humanize.Capitalize(i.String()) + ".", Action: gates.ApplicationRemedy(in.Name, gate),
+		Cause: humanize.Sentences(evidenceOf(i), textIf(len(others) > 0, "Also affected: "+humanize.List(others, namedAtOnce)+"."))}
 	switch rolls := in.State.Run != nil && !in.held && !inSoakStep(in) && !in.State.Finalizing(); {
 	case in.reverts(): // the revert may be its remedy
 		p.rank, p.needsOperator = background, false
 	case in.Decision.Verb == phases.Ask: // the offer states it, and keeps its command
 		p.rank = holding
-	case rolls && !i.Critical:
+	case rolls && p.holdsNothing:
 		p.Action = "This warning does not hold the plan: " + cmdline.For(in.Name, "migrator pause").Code() + " does. " + p.Action
 	}
 	return p
@@ -151,4 +121,10 @@ func evidenceOf(i traffic.Incident) string {
 	default:
 		return "it committed steadily until " + formatClock(i.Since) + ", and records are waiting in " + where
 	}
+}
+
+// Working reports that every application is watched, and that none has stopped.
+func (a Applications) Working() bool {
+	doubtful := slices.ContainsFunc(a.Incidents, func(i traffic.Incident) bool { return i.Open() || i.Overridden() || i.Unwatched })
+	return a.Unknown+a.Unwatched() == "" && a.Groups+a.Topics > 0 && !doubtful
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/digests"
@@ -109,11 +110,10 @@ func (s *Status) describeApprovals(in Input) {
 	switch {
 	case a == nil || in.Broken != "":
 	case a.Pending() && a.Revert && !manual:
-		why := a.Text()
 		if t.State != StoryStopped {
 			t.State = StoryYourTurn
 		}
-		t.Problem, t.Headline, t.Why = "", "The revert to "+plan.Goal(a.Plan, a.Phase)+" needs a second approval.", why
+		t.Problem, t.Headline, t.Why = "", "The revert to "+plan.Goal(a.Plan, a.Phase)+" needs a second approval.", a.Text()
 		t.ToDo, t.Act = "Review the revert, then approve it, or cancel it with "+cmdline.For(s.Name, "migrator migration withdraw").Code()+".", revertAct(&in, a.To)
 		if approved := in.State.UnusedApproval(); approved.Digest != "" && approved.Digest != a.Digest {
 			t.ToDo = "Review the revert, then approve it. " + cmdline.For(s.Name, "migrator migration withdraw").Code() + " cancels the approved plan " + approved.Plan + ", and a second run cancels the revert."
@@ -121,9 +121,7 @@ func (s *Status) describeApprovals(in Input) {
 	case t.Problem != "" && !t.DiscouragesApproval():
 	case t.Problem == "" && a.Pending() && s.RunStatus == NeedsApproval && t.State == StoryYourTurn:
 		t.Headline, t.Why = "The plan "+a.Plan+" needs a second approval. It cannot be reverted.", a.Text()
-	case t.Why != "":
-		t.Why += "; " + a.Text()
 	default:
-		t.Why = a.Text()
+		t.Why = lists.Join("; ", t.Why, a.Text())
 	}
 }

@@ -28,7 +28,7 @@ func armed(in *Input, s Status) string {
 		parts = append(parts, describeApproval(in.State.Run)+", and "+runOutlook(in)+".")
 	}
 	if held := in.State.Suspended; held != nil && held.Run != nil {
-		parts = append(parts, describeApproval(held.Run)+", and continues afterward.")
+		parts = append(parts, describeApproval(held.Run)+", and continues afterward"+textIf(in.State.Restoring(), " if you retry")+".")
 	}
 	if a := s.Scheduled; a != nil {
 		parts = append(parts, fmt.Sprintf("The plan %s was scheduled by %s, and starts %s.", a.Plan, operator(a.By), scheduledStart(s)))

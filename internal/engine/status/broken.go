@@ -27,7 +27,8 @@ const (
 )
 
 func (f Failure) problem() Problem {
-	c := Problem{ID: MigrationBroken, Manual: sections[MigrationBroken], Severity: SeverityCritical, Cause: f.Detail, Nodes: sampleIDs(f.Stopped), Since: f.At, rank: halting}
+	c := Problem{ID: MigrationBroken, Raised: true, Manual: brokenSection, Severity: SeverityCritical,
+		Cause: f.Detail, Nodes: sampleIDs(f.Stopped), Since: f.At, rank: halting}
 	switch f.Kind {
 	case JournalUnwritable:
 		c.Headline, c.Action = "migrator cannot write its journal and has stopped this migration.", "Fix the cause, such as a full disk under the data directory, then restart the service."
@@ -59,14 +60,12 @@ func brokenJournal(in *Input, _ []Problem) []Problem {
 // may be what caused the failure. phase is empty when it is not known.
 func Broken(name string, phase cluster.Phase, seq uint64, f Failure) Status {
 	c := f.problem()
-	s := Status{Name: name, Seq: seq, RunStatus: Blocked, Problems: []Problem{c}, Headline: c.Headline, Detail: "blocked: " + c.Cause, Next: c.Action, Since: stamp(f.At),
+	s := Status{Name: name, Seq: seq, RunStatus: Blocked, Detail: "blocked: " + c.Cause, Since: stamp(f.At),
 		Story:   Story{State: StoryStopped, Problem: c.ID, Headline: c.Headline, Why: c.Cause, ToDo: c.Action, Since: stamp(f.At)},
 		Blocked: &Reason{What: c.Cause, ToDo: c.Action, At: f.At, Journal: true},
 		Revert:  Revert{Availability: RevertUnknown, Unknown: true, Why: "unknown until the service runs this migration again"},
 		Manual:  []Errand{}, CommandTable: commands.Table{}, Gates: []Gate{}, Nodes: []Node{}}
-	s.Severity, s.Conditions = conditionsOf(s.Problems)
-	if phase != "" {
-		s.Phase = &phase
-	}
+	s.withProblems([]Problem{c})
+	s.Phase = optional(phase)
 	return s
 }

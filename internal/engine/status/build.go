@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/engine/commands"
 	"migrator/internal/kafka/cluster"
@@ -63,7 +64,7 @@ type Input struct {
 	held        bool // a pause or a hold keeps the open step from beginning, so its nodes should be up
 
 	table commands.Table
-	lag   *Problem // see lagging
+	short *shortage // see underReplicated
 }
 
 // Blobs returns file contents by SHA-256.
@@ -82,86 +83,27 @@ func (in *Input) prepare() {
 // Build makes the read model; pure.
 func Build(in Input) Status {
 	in.prepare()
-	nodes := in.Inventory.Nodes()
-	s := Status{Name: in.Name, Simulated: in.Config.Simulated, ConfigPath: in.Config.Source, KafkaVersion: in.Config.Kafka.Version, Attempt: in.State.Attempt, Seq: in.State.Seq, After: in.Config.After, Ended: in.Ended,
-		Gates: make([]Gate, 0, len(in.Judgement.Verdicts)), Nodes: make([]Node, 0, len(nodes))}
-	if in.State.ClusterID != "" {
-		s.ClusterID = &in.State.ClusterID
-	}
-	if in.State.Phase != "" {
-		s.Phase = &in.State.Phase
-		s.PhaseComplete = phases.PhaseComplete(in.State, in.Judgement, in.Owed)
-	}
-	if in.Seen {
-		s.ObservedAt = &in.Snapshot.Begun
-	}
-	s.RunStatus = runStatus(in)
-	s.Reversed, s.Reverts, s.Uncommitted, s.RecentPlans = in.State.Reversed, in.State.Reverts, in.State.Uncommitted(), in.State.Results
-	s.Pausing = in.State.Paused && (s.RunStatus == Executing || s.RunStatus == Reverting)
-	s.Since = since(in, s.RunStatus)
-	for _, v := range in.Judgement.Verdicts {
-		if matters(in, v) {
-			g := GateOf(v)
-			g.Later = later(&in, v)
-			s.Gates = append(s.Gates, g)
-		}
-	}
-	replicas := replicasOf(&in.Snapshot)
-	for _, n := range nodes {
-		s.Nodes = append(s.Nodes, nodeOf(&in, n, replicas))
-	}
-	for _, n := range in.Inventory.Lost {
-		lost := nodeOf(&in, n, replicas)
-		lost.Lost, lost.Absent = true, in.State.Nodes[n.ID].Absent
-		s.Nodes = append(s.Nodes, lost)
-	}
-	in.table = commandTable(&in, replicas)
-	s.CommandTable, s.Abandonable = in.table, in.table.Get(commands.Abandon, "").Suggested
-	s.Soak, s.Drill = soakOf(in), drillOf(in)
-	detected := detect(&in)
-	s.Problems = fold(&in, detected)
-	s.Remedies, s.Incidents = remediesOf(&in, s.Problems), recentIncidents(&in)
-	s.Severity, s.Conditions = conditionsOf(detected)
-	s.Revert, s.Epochs, s.Canary = upgradeRevert(in, revertOf(in)).judged(&in, detected), epochsOf(in), canaryOf(in)
-	s.ClientStall, s.PlannedStall = clientStallOf(in), stallIsPlanned(&in)
-	s.Window, s.Overrides = windowOf(in), overridesOf(in.State)
-	s.Quorum, s.QuorumUnused, s.ZooKeeper = quorumOf(&in), quorumUnused(&in), zooKeeperOf(in)
-	s.Partitions, s.Applications = countPartitions(&in.Snapshot), applicationsOf(&in)
-	if catchUp, ok := in.Snapshot.CatchUp.Get(); ok {
-		s.CatchUp = &catchUp
-	}
-	s.Plan, s.Step = planOf(in)
-	s.Manual = manualOf(in)
-	s.Journey = upgradeOf(in)
-	s.ETASeconds = eta(in)
-	if b := in.State.Blocked; b != nil {
-		s.Blocked = &Reason{What: b.What, ToDo: b.ToDo, At: b.At, Gate: b.Gate, Step: b.Step, Automatic: b.Automatic() && !b.AwaitsLock()}
-	}
-	if in.Broken != "" {
-		s.Blocked = &Reason{What: "journal: " + in.Broken, ToDo: "only nodes that are down are brought back; free space in the data directory, then restart the service",
-			At: in.Now, Journal: true}
-	}
+	s := Status{Name: in.Name, Simulated: in.Config.Simulated, ConfigPath: in.Config.Source, KafkaVersion: in.Config.Kafka.Version,
+		After: in.Config.After, Ended: in.Ended, ObservedAt: pointerIf(in.Snapshot.Begun, in.Seen)}
+	s.describeCluster(&in)
+	s.describeMigration(&in)
+
+	// The story, the remedies and the suggestions follow from the problems that no operator has accepted.
+	detected, quiet := detect(&in)
+	all := fold(&in, detected, quiet)
+	s.withProblems(slices.DeleteFunc(slices.Clone(all), Problem.Quiet))
+	s.Remedies, s.Incidents, s.Metadata = remediesOf(&in, s.Problems), recentIncidents(&in), metadataOf(&in, detected)
+	s.Revert = upgradeRevert(in, revertOf(in)).judged(&in, detected)
+	held := slices.ContainsFunc(detected, func(p Problem) bool { return p.holds() && p.lasts() })
+	s.ETASeconds, s.Overdue = eta(&in, s.Critical() || held || in.halted())
 	s.Story = tell(in, s, detected)
-	s.Approvals = approvalsOf(in)
 	s.describeApprovals(in)
 	s.describeSchedule(in)
 	s.stateRemedies()
 	s.suggestRemedies(&in)
-	s.Armed = armed(&in, s)
-	if in.State.Phase == cluster.Load && phases.MayDrill(in.State, in.Snapshot) {
-		s.LoadDrill = planner.DescribeLoadDrill(in.Config, in.Snapshot)
-	}
-	s.Unresolved = slices.Concat(overriddenStops(&in), lostBrokers(s.Nodes))
-	s.Reminders, s.Unapplied = slices.Concat(in.Unapplied, s.Unresolved, pendingRestarts(&in, s.Nodes), absentBrokers(&in), leftovers(&in), afterAReboot(in)), in.Unapplied
-	s.Detail = detailOf(in, s)
-	s.Headline, s.Next = s.Story.Headline, strings.Join(append([]string{Instruction(s.Story.ToDo, s.Story.Act)}, s.Reminders...), "; ")
-	for i, g := range s.Gates {
-		v, _ := in.Judgement.Verdict(g.Name)
-		endangersRevert := s.Revert.Discouraged() && v.Result == gates.Fail && slices.Contains(v.Sets, phases.RevertSet)
-		s.Gates[i].Pending = g.Verdict != "pass" && s.Story.ToDo == nothing && !endangersRevert &&
-			!slices.ContainsFunc(s.Problems, func(p Problem) bool { return slices.Contains(p.Gates, g.Name) })
-	}
-	s.Metadata, s.ProduceWait = metadataOf(&in, detected), produceWaitOf(&in)
+	s.Armed, s.Detail, s.Gates = armed(&in, s), detailOf(in, s), s.gatesOf(&in)
+	s.Problems = all
+	s.leadWithWorstHarm()
 	if s.Plan != nil {
 		s.Summarize(s.Plan, in.Now)
 	}
@@ -174,7 +116,7 @@ func runStatus(in Input) RunStatus {
 	switch {
 	case in.State.Finished:
 		return Finished
-	case in.Broken != "" || in.State.Blocked != nil:
+	case in.halted():
 		return Blocked
 	case running && in.reverts():
 		return Reverting
@@ -221,38 +163,20 @@ func detailOf(in Input, s Status) string {
 const namedAtOnce = 3
 
 // afterAReboot is said in every phase: nobody may look again before a machine reboots.
-func afterAReboot(in Input) []string {
+func afterAReboot(in *Input) []string {
 	if more := len(in.StayOff) - namedAtOnce; more > 0 {
-		return append(slices.Clone(in.StayOff[:namedAtOnce]), fmt.Sprintf("%d more nodes do not start at boot (%s lists them)", more, cmdline.For(in.Name, "migrator preflight").Code()))
+		preflight := cmdline.For(in.Name, "migrator preflight").Code()
+		return append(lists.First(in.StayOff, namedAtOnce), fmt.Sprintf("%d more nodes do not start at boot (%s lists them)", more, preflight))
 	}
 	return in.StayOff
 }
 
-// doing goes on from the open step's sentence: what happens or is waited for now.
+// doing goes on from the open step's sentence: which nodes the service starts once more, what
+// happens or is waited for now, and whose turn it was.
 func doing(in Input, step plan.Step) string {
-	return startedAgain(in, step) + openDetail(in, step) + outOfTurn(in)
-}
-
-// startedAgain says which nodes the service itself starts once more, and why.
-func startedAgain(in Input, step plan.Step) string {
-	var out []string
-	for _, a := range step.Actions {
-		if why := in.State.Run.Actions[a.ID].BySelf; why != "" && !slices.Contains(out, why) {
-			out = append(out, why)
-		}
-	}
-	if len(out) == 0 {
-		return ""
-	}
-	return "; " + strings.Join(out, "; ")
-}
-
-// outOfTurn says whose turn it was and what that one waits for.
-func outOfTurn(in Input) string {
-	if in.State.Run.OpenedWhy == "" {
-		return ""
-	}
-	return "; " + in.State.Run.OpenedWhy
+	restarts := lists.Join("; ", lists.Map(step.Actions, func(a plan.Action) string { return in.State.Run.Actions[a.ID].BySelf })...)
+	turn := in.State.Run.OpenedWhy
+	return textIf(restarts != "", "; "+restarts) + openDetail(in, step) + textIf(turn != "", "; "+turn)
 }
 
 // openDetail says what the open step does or waits for right now.
@@ -261,10 +185,8 @@ func openDetail(in Input, step plan.Step) string {
 	case in.Asked != nil:
 		n, _ := in.Config.Node(*in.Asked.Node)
 		return "; manual action required: " + errandInWords(*in.Asked, n)
-	case len(in.Busy) > 0 && in.Doing != "":
-		return " (" + strings.Join(in.Busy, ", ") + ": " + in.Doing + ")"
 	case len(in.Busy) > 0:
-		return " (" + strings.Join(in.Busy, ", ") + ")"
+		return " (" + lists.Join(": ", strings.Join(in.Busy, ", "), in.Doing) + ")"
 	case step.Kind == plan.SoakEnd && in.Clock.PausedBecause != "":
 		return "; waiting: " + in.Clock.PausedBecause
 	case step.Kind == plan.SoakEnd && in.Judgement.Set(phases.SoakSet).Passing:
@@ -274,19 +196,6 @@ func openDetail(in Input, step plan.Step) string {
 	default:
 		return ""
 	}
-}
-
-func undone(s record.State) []plan.Step {
-	var out []plan.Step
-	if open, ok := s.OpenStep(); ok {
-		out = append(out, open)
-	}
-	for _, st := range s.Run.Plan.Steps {
-		if s.Run.Done[st.ID].IsZero() && st.ID != s.Run.Open {
-			out = append(out, st)
-		}
-	}
-	return out
 }
 
 func since(in Input, rs RunStatus) *time.Time {
@@ -308,12 +217,7 @@ func since(in Input, rs RunStatus) *time.Time {
 	return stamp(t)
 }
 
-func stamp(t time.Time) *time.Time {
-	if t.IsZero() {
-		return nil
-	}
-	return &t
-}
+func stamp(t time.Time) *time.Time { return pointerIf(t, !t.IsZero()) }
 
 // matters: while a person is asked for a plan, gates that only a later plan
 // needs would look like alarms; what that plan will change is not wrong yet.
@@ -330,25 +234,71 @@ func GateOf(v gates.Judged) Gate {
 		Source: v.Source, ObservedAt: stamp(v.ObservedAt), Blocks: list(v.Blocks), Subjects: list(v.Subjects), Accepted: v.Accepted}
 }
 
-func list(in []string) []string {
-	if in == nil {
-		return []string{}
-	}
-	return slices.Clone(in)
-}
+func list(in []string) []string { return append([]string{}, in...) }
 
 // countPartitions avoids listing them, which is slow on a large cluster.
 func countPartitions(s *facts.Snapshot) *int {
-	if metadata, ok := s.Metadata.Get(); ok && len(metadata.Partitions) > 0 {
-		return new(len(metadata.Partitions))
-	}
-	log, _ := s.Log.Get()
 	count := 0
-	for _, topic := range log.Image.Topics {
+	for _, topic := range orZero(s.Log).Image.Topics {
 		count += len(topic.Partitions)
 	}
-	if count == 0 {
-		return nil
-	}
-	return &count
+	return optional(cmp.Or(len(orZero(s.Metadata).Partitions), count))
 }
+
+// describeCluster adds what the facts show.
+func (s *Status) describeCluster(in *Input) {
+	replicas := replicasOf(&in.Snapshot)
+	s.Nodes = append([]Node{}, lists.Map(slices.Concat(in.Inventory.Nodes(), in.Inventory.Lost), func(n cluster.Node) Node {
+		return nodeOf(in, n, replicas)
+	})...)
+	in.table = commandTable(in, replicas)
+	s.Epochs, s.Canary, s.Window = epochsOf(*in), canaryOf(*in), windowOf(*in)
+	s.ClientStall, s.PlannedStall, s.ProduceWait = clientStallOf(*in), stallIsPlanned(in), produceWaitOf(in)
+	s.Quorum, s.QuorumUnused, s.ZooKeeper = quorumOf(in), quorumUnused(in), zooKeeperOf(*in)
+	s.Partitions, s.Applications, s.CatchUp = countPartitions(&in.Snapshot), applicationsOf(in), pointerIf(in.Snapshot.CatchUp.Get())
+}
+
+// describeMigration adds what the journal and the decision show.
+func (s *Status) describeMigration(in *Input) {
+	state := in.State
+	s.ClusterID, s.Phase, s.Attempt, s.Seq = optional(state.ClusterID), optional(state.Phase), state.Attempt, state.Seq
+	s.PhaseComplete = s.Phase != nil && phases.PhaseComplete(state, in.Judgement, in.Owed)
+	s.RunStatus = runStatus(*in)
+	s.Reversed, s.Reverts, s.Uncommitted, s.RecentPlans = state.Reversed, state.Reverts, state.Uncommitted(), state.Results
+	s.Pausing, s.Since = state.Paused && (s.RunStatus == Executing || s.RunStatus == Reverting), since(*in, s.RunStatus)
+	s.CommandTable, s.Abandonable = in.table, in.table.Get(commands.Abandon, "").Suggested
+	s.Soak, s.Drill, s.Overrides, s.Approvals = soakOf(*in), drillOf(*in), overridesOf(state), approvalsOf(*in)
+	s.Plan, s.Step = planOf(*in)
+	s.Manual, s.Journey = manualOf(*in), upgradeOf(*in)
+	if in.Broken != "" {
+		s.Blocked = &Reason{What: "journal: " + in.Broken, At: in.Now, Journal: true,
+			ToDo: "only nodes that are down are brought back; free space in the data directory, then restart the service"}
+	} else if b := state.Blocked; b != nil {
+		s.Blocked = &Reason{What: b.What, ToDo: b.ToDo, At: b.At, Gate: b.Gate, Step: b.Step, Automatic: b.Automatic() && !b.AwaitsLock()}
+	}
+	if state.Phase == cluster.Load && phases.MayDrill(state, in.Snapshot) {
+		s.LoadDrill = planner.DescribeLoadDrill(in.Config, in.Snapshot)
+	}
+}
+
+func (s *Status) gatesOf(in *Input) []Gate {
+	reported := lists.FlatMap(s.Problems, func(p Problem) []string { return p.Gates })
+	out := []Gate{}
+	for _, v := range lists.Filter(in.Judgement.Verdicts, func(v gates.Judged) bool { return matters(*in, v) }) {
+		g := GateOf(v)
+		endangersRevert := s.Revert.Discouraged() && v.Result == gates.Fail && slices.Contains(v.Sets, phases.RevertSet)
+		expected := s.Story.ToDo == nothing && !endangersRevert && !slices.Contains(reported, v.Gate)
+		g.Pending = v.Result != gates.Pass && expected
+		g.Later = later(in, v)
+		out = append(out, g)
+	}
+	return out
+}
+
+// block is the zero value unless the migration is blocked.
+func (in *Input) block() *record.BlockedState {
+	return cmp.Or(in.State.Blocked, &record.BlockedState{})
+}
+
+// halted reports that nothing continues until a block ends, or the service is restarted.
+func (in *Input) halted() bool { return in.Broken != "" || in.State.Blocked != nil }

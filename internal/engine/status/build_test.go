@@ -85,10 +85,10 @@ func TestRunStatusIsTheFirstThatMatters(t *testing.T) {
 			in := resting()
 			tt.change(&in)
 			s := Build(in)
-			if s.RunStatus != tt.want || !strings.Contains(s.Headline+" "+s.Detail, tt.headline) {
-				t.Errorf("%s %q, want %s and %q", s.RunStatus, s.Headline, tt.want, tt.headline)
+			if s.RunStatus != tt.want || !strings.Contains(s.Story.Headline+" "+s.Detail, tt.headline) {
+				t.Errorf("%s %q, want %s and %q", s.RunStatus, s.Story.Headline, tt.want, tt.headline)
 			}
-			if s.Next == "" {
+			if Instruction(s.Story.ToDo, s.Story.Act) == "" {
 				t.Error("the status does not say what comes next")
 			}
 		})
@@ -115,7 +115,7 @@ func TestWhatIsAbsentIsNullAndNeverOmitted(t *testing.T) {
 			t.Errorf("%s is %s, want an empty list", key, v)
 		}
 	}
-	for _, key := range []string{"name", "phase_complete", "run_status", "headline", "next", "revert"} {
+	for _, key := range []string{"name", "phase_complete", "run_status", "revert"} {
 		if _, ok := got[key]; !ok {
 			t.Errorf("%s is missing", key)
 		}
@@ -150,8 +150,8 @@ func TestTheEstimateIsWhatIsLeftOrNothing(t *testing.T) {
 		t.Errorf("four seconds into the step: %v, want 9", eta)
 	}
 	in.Now = moment.Add(time.Hour)
-	if eta := Build(in).ETASeconds; eta == nil || *eta != 3 {
-		t.Errorf("a step that takes too long: %v, want 3 and never less than the rest", eta)
+	if s := Build(in); s.ETASeconds != nil || !s.Overdue {
+		t.Errorf("a step that takes too long: %v, overdue %t", s.ETASeconds, s.Overdue)
 	}
 	in.State.Run.Plan.Steps[1].Expected = nil
 	if eta := Build(in).ETASeconds; eta != nil {
@@ -191,8 +191,8 @@ func TestADrillByHandSaysWhomItWaitsFor(t *testing.T) {
 	executingPlan(&in, "roll-broker-1")
 	in.Busy, in.Asked = []string{"drill-clean"}, &plan.Action{ID: "kill", Kind: plan.Kill, Node: ptr(int32(3001))}
 	s := Build(in)
-	if !strings.Contains(s.Headline+" "+s.Detail, "manual action required: kill controller 3001") {
-		t.Errorf("headline %q", s.Headline)
+	if !strings.Contains(s.Story.Headline+" "+s.Detail, "manual action required: kill controller 3001") {
+		t.Errorf("headline %q", s.Story.Headline)
 	}
 	if len(s.Manual) != 1 || !s.Manual[0].Now || s.Manual[0].Node != 3001 || s.Manual[0].Since == nil {
 		t.Errorf("errands %+v, want the one of the drill, for now", s.Manual)

@@ -3,7 +3,9 @@ package status
 import (
 	"slices"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/commands"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 )
@@ -21,18 +23,15 @@ func (in Input) Commands() *commands.Input {
 
 func commandTable(in *Input, replicas map[int32]Replicas) commands.Table {
 	rules := in.Commands()
-	for _, n := range in.Listed.Inventory().Brokers {
-		if replicas != nil && replicas[n.ID].Total == 0 {
-			rules.Evacuated = append(rules.Evacuated, n.ID)
-		}
-	}
+	empty := func(id int32) bool { return replicas != nil && replicas[id].Total == 0 }
+	rules.Evacuated = lists.Filter(cluster.IDs(in.Listed.Inventory().Brokers), empty)
 	return rules.List()
 }
 
 // suggestRemedies adapts the suggested commands to the problems. It never changes what is possible.
 func (s *Status) suggestRemedies(in *Input) {
 	step, _ := in.State.OpenStep()
-	lasting := slices.DeleteFunc(slices.Clone(s.Problems), func(p Problem) bool { return p.Recovering || p.Transient })
+	lasting := lists.Filter(s.Problems, Problem.lasts)
 	reports := func(gate string, matches func(Problem) bool) bool {
 		return slices.ContainsFunc(lasting, func(p Problem) bool { return slices.Contains(p.Gates, gate) && matches(p) })
 	}

@@ -19,38 +19,27 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	if b == nil || in.State.Finished {
 		return nil
 	}
-	p := recordedBlock(in)
-	// A broker that died also fails the gate inventory, which is no fault of migrations.yaml.
-	if i := slices.IndexFunc(found, func(c Problem) bool {
-		explainsBlock := b.TimedOut || c.rank <= urgent && slices.Contains(c.Gates, b.Gate)
-		return explainsBlock && c.causeID != "" && c.ID != FileEdited
-	}); i >= 0 {
-		p = found[i]
-		if p.Explains, p.Severity, p.causeID = []ConditionID{p.ID}, SeverityNone, ""; b.TimedOut {
-			p.Cause = strings.TrimSuffix(p.Cause, ".") + "; the step timed out after " + formatDuration(in.StepTimeout)
-			if !b.Automatic() {
-				p = p.finally("Then run `" + retryAct(in).CLI + "`.")
-			}
-		}
-	}
+	p := currentBlock(in, found)
 	if b.Automatic() && !b.AwaitsLock() {
 		p = p.finally("The block then ends automatically.")
 	}
-	if continues := !b.AwaitsLock() && !in.State.Paused; continues && in.State.Finalizing() && revertOf(*in).Possible {
+	if continues := !b.AwaitsLock() && !in.State.Paused; continues && finalizeCanBeReverted(in) {
 		p = p.finally("Finalize then continues and cannot be undone. If you intend to revert, pause first.")
+	}
+	if slices.ContainsFunc(p.Nodes, in.runsWithoutConfigs) {
+		p.harm = gates.DataLoss
 	}
 	p.ID, p.Since, p.rank, p.Transient = StepBlocked, b.At, halting, false
 	// A block that is itself an alarm explains that alarm.
-	rivals := found
-	if i := slices.IndexFunc(found, func(c Problem) bool { return c.ID == SafetyAlarm && !c.Recovering }); i >= 0 {
-		rivals = found[i : i+1]
+	if alarm, ok := lists.Find(found, current(SafetyAlarm)); ok {
+		found = []Problem{alarm}
 	}
-	if !slices.ContainsFunc(rivals, func(c Problem) bool { return c.rank == outage && independentOfBlock(in, c) }) {
+	if !slices.ContainsFunc(found, func(c Problem) bool { return c.rank == outage && independentOfBlock(in, c) }) {
 		return []Problem{p}
 	}
 	if p.rank = secondary; b.TimedOut {
-		p = Problem{ID: StepBlocked, Since: b.At, rank: secondary, Headline: "The step has timed out.", Cause: "it made no progress for " + formatDuration(in.StepTimeout)}.
-			running("Run %s.", retryAct(in))
+		p = Problem{Since: b.At, rank: secondary, Headline: "The step has timed out.", Manual: gateSection(b.Awaited.Gate),
+			Cause: "it made no progress for " + formatDuration(in.StepTimeout)}.running("Run %s.", retryAct(in))
 		if b.Automatic() {
 			p.Action, p.Command, p.Transient = "The block ends automatically after the outage.", nil, true
 		}
@@ -84,8 +73,9 @@ func recordedBlock(in *Input) Problem {
 		return p.askingForPlan(in)
 	}
 	if len(b.Restored) > 0 {
-		p.Nodes = b.Restored
-		return p.running("Fix the cause, then run %s to repeat the step.", retryAct(in))
+		p = p.running("Fix the cause, then run %s to repeat the step.", retryAct(in))
+		p.Nodes, p.Action = b.Restored, cmp.Or(b.Action, p.Action)
+		return p
 	}
 	step, _ := in.State.OpenStep()
 	if slices.ContainsFunc(step.Actions, func(a plan.Action) bool {
@@ -103,6 +93,7 @@ func recordedBlock(in *Input) Problem {
 	if b.Step != "" && len(step.Batch) > 0 {
 		p.Nodes, p.Gates = failedInBatch(in, step), step.Done
 		p.Command, p.revives = logsAct(in, p.Nodes[0]), exited(in, p.Nodes)
+		p = p.afterDownNodes(in, step)
 	}
 	if gate := cmp.Or(b.Gate, b.Awaited.Gate); gate != "" && !b.Awaited.Unknown {
 		return p.aboutGate(in, gate)
@@ -111,34 +102,82 @@ func recordedBlock(in *Input) Problem {
 }
 
 // failedInBatch returns the nodes whose actions failed, or else the entire batch.
-func failedInBatch(in *Input, step plan.Step) (ids []int32) {
-	for _, a := range step.Actions {
+func failedInBatch(in *Input, step plan.Step) []int32 {
+	failed := lists.Filter(step.Actions, func(a plan.Action) bool {
 		result := in.State.Run.Actions[a.ID]
-		if a.Node != nil && !slices.Contains(ids, *a.Node) && (result.HasFailed() || result.Unclean || slices.Contains(in.State.Blocked.Exited, a.ID)) {
-			ids = append(ids, *a.Node)
-		}
+		return result.HasFailed() || result.Unclean || slices.Contains(in.State.Blocked.Exited, a.ID)
+	})
+	if ids := nodesOfActions(failed); len(ids) > 0 {
+		return ids
 	}
-	if len(ids) == 0 {
-		return step.Batch
-	}
-	return ids
+	return step.Batch
 }
 
 // independentOfBlock reports whether an outage has a cause other than the blocked step, so that
 // following the block's advice would not end it.
 func independentOfBlock(in *Input, p Problem) bool {
 	step, _ := in.State.OpenStep()
+	b, nodes := in.State.Blocked, awaitedNodes(in, p)
+	outsideBatch := len(lists.Without(nodes, step.Batch)) > 0
 	switch p.ID {
-	case ZooKeeperUnavailable, DualWriteStopped, MetadataDiverged:
-		return true
 	case QuorumUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR:
-		p.Nodes = awaitedNodes(in, p)
-		return len(lists.Without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && in.State.Blocked.TimedOut
+		return outsideBatch || len(nodes) == 0 && b.TimedOut
 	case CanaryCannotWrite:
-		return len(lists.Without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && (len(step.Batch) == 0 || p.Since.After(in.State.Blocked.At))
+		unrelated := len(step.Batch) == 0 || p.Since.After(b.At)
+		return outsideBatch || len(nodes) == 0 && unrelated
 	case SafetyAlarm: // the step may have left a node down
-		return !anyGate(p.Gates, gates.FailsWithNode) && !slices.Contains(p.Gates, in.State.Blocked.Gate) && (len(p.Gates) > 0 || in.Located.Emergency == "")
+		ofStep := anyGate(p.Gates, gates.FailsWithNode) || slices.Contains(p.Gates, b.Gate)
+		return !ofStep && (len(p.Gates) > 0 || in.Located.Emergency == "")
 	default:
-		return false
+		return p.kind.traits.has(outlivesStep)
 	}
+}
+
+// currentBlock restates the problem that has caused the block, if one was found.
+func currentBlock(in *Input, found []Problem) Problem {
+	b := in.State.Blocked
+	// A broker that died also fails the gate inventory, which is no fault of migrations.yaml.
+	p, ok := lists.Find(found, func(c Problem) bool {
+		failsItsGate := c.rank <= urgent && slices.Contains(c.Gates, b.Gate)
+		return c.holds() && (b.TimedOut || failsItsGate)
+	})
+	if !ok {
+		p = recordedBlock(in)
+		p.Manual = gateSection(cmp.Or(b.Gate, b.Awaited.Gate))
+		return p
+	}
+	p.Manual, p.traits = cmp.Or(p.kind.manual, gateSection(string(p.ID))), p.kind.traits&quotesLog
+	if p.Explains, p.Severity, p.Raised, p.causeID = []ConditionID{p.ID}, SeverityNone, false, ""; b.TimedOut {
+		p.Cause = strings.TrimSuffix(p.Cause, ".") + "; the step timed out after " + formatDuration(in.StepTimeout)
+		if !b.Automatic() {
+			p = p.finally("Then run `" + retryAct(in).CLI + "`.")
+		}
+	}
+	return p
+}
+
+func (in *Input) runsWithoutConfigs(id int32) bool {
+	return orZero(in.Snapshot.Running[id]) && orZero(in.Snapshot.Lines[id]).Dropped != ""
+}
+
+func finalizeCanBeReverted(in *Input) bool { return in.State.Finalizing() && revertOf(*in).Possible }
+
+func nodesOfActions(actions []plan.Action) []int32 {
+	onNodes := lists.Filter(actions, func(a plan.Action) bool { return a.Node != nil })
+	return slices.Compact(slices.Sorted(slices.Values(lists.Map(onNodes, func(a plan.Action) int32 { return *a.Node }))))
+}
+
+// afterDownNodes puts the state of the nodes before an action that has failed ahead of their start.
+func (p Problem) afterDownNodes(in *Input, step plan.Step) Problem {
+	triedStart := func(a plan.Action) bool { return a.Kind == plan.Start && !in.State.Run.Actions[a.ID].Begun.IsZero() }
+	if len(p.revives) == 0 || slices.ContainsFunc(step.Actions, triedStart) {
+		return p
+	}
+	stop := func(a plan.Action) bool { return a.Kind == plan.Stop && in.State.Run.Actions[a.ID].HasFailed() }
+	failure := p.Headline
+	if slices.ContainsFunc(step.Actions, stop) { // "did not stop" would be false
+		failure = "The process has exited, and the step has failed."
+	}
+	p.Headline, p.Cause = nodesAre(in, p.revives)+" down.", humanize.Sentences(uncapitalize(failure), humanize.Capitalize(p.Cause))
+	return p
 }

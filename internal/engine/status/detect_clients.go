@@ -8,76 +8,58 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
 
-func findOfflinePartitions(in *Input) ([]subject, bool) {
+func findOfflinePartitions(in *Input) reading {
 	return findPartitions(in, func(p *facts.Partition) bool { return !p.HasLeader })
 }
 
-func findUnderMinISR(in *Input) ([]subject, bool) {
-	minISR := in.Monitor.minISR
-	if minISR == nil {
-		return nil, false
-	}
-	return findPartitions(in, func(p *facts.Partition) bool {
+func findUnderMinISR(in *Input) reading {
+	minISR, offline := in.Monitor.minISR, findOfflinePartitions(in)
+	r := findPartitions(in, func(p *facts.Partition) bool {
 		// A topic with fewer replicas than min.insync.replicas is misconfigured, not down.
 		return p.HasLeader && len(p.ISR) < len(p.Replicas) && len(p.ISR) < minISR[p.Topic]
 	})
+	// A partition that goes offline has not recovered.
+	r.unknown, r.planned = r.unknown || minISR == nil, slices.Concat(r.planned, offline.affected, offline.accepted, offline.planned)
+	return r
 }
 
-// findPartitions lists the affected partitions that no operator has agreed to.
-func findPartitions(in *Input, affected func(*facts.Partition) bool) ([]subject, bool) {
-	partitions, ok := in.Snapshot.Partitions().Get()
-	if !ok {
-		return nil, false
-	}
-	var out []subject
-	var expected func(*facts.Partition) bool
+// findPartitions tells an outage from what the approved plan has announced, and from what an operator
+// has accepted. An override lets a step continue, but clients still have the outage.
+func findPartitions(in *Input, affected func(*facts.Partition) bool) reading {
+	partitions, known := in.Snapshot.Partitions().Get()
+	r := reading{unknown: !known}
+	planned, deleting := plannedPartitions(in), orZero(in.Snapshot.Deleting)
+	down, lost := unreachable(in, in.Inventory.Brokers), cluster.IDs(in.Inventory.Lost)
 	for i := range partitions {
-		p := &partitions[i]
+		p, list := &partitions[i], &r.affected
 		if !affected(p) {
 			continue
 		}
-		if expected == nil {
-			expected = expectedImpact(in)
+		s := subject{p.Topic, p.Partition}
+		before, wasShort := in.State.Short[s.partition()]
+		noWorse := before == 0 || p.HasLeader && len(p.ISR) >= before
+		onlyLost := len(lost) > 0 && len(lists.Without(missingReplicas(p), lost)) == 0
+		switch {
+		case slices.Contains(deleting, p.Topic):
+			list = &r.planned
+		case len(lists.Without(p.Replicas, down)) < len(p.Replicas):
+			// No plan announces the failure of another broker, and approving a revert in the middle of an
+			// outage must not make the outage look resolved.
+		case planned[s.partition()]:
+			list = &r.planned
+		case onlyLost, wasShort && noWorse:
+			list = &r.accepted
 		}
-		if !expected(p) {
-			out = append(out, subject{p.Topic, p.Partition})
-		}
+		*list = append(*list, s)
 	}
-	return out, true
-}
-
-// expectedImpact returns a predicate for partition states that the approved plan or a lost broker
-// explains. An override lets a step continue, but clients still have the outage.
-func expectedImpact(in *Input) func(*facts.Partition) bool {
-	agreed := map[string]bool{}
-	for _, name := range plannedDowntime(in) {
-		agreed[name] = true
-	}
-	deleting, _ := in.Snapshot.Deleting.Get()
-	down, lost := unreachable(in, in.Inventory.Brokers), cluster.IDs(in.Inventory.Lost)
-	return func(p *facts.Partition) bool {
-		name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
-		if slices.Contains(deleting, p.Topic) {
-			return true
-		}
-		// No plan announces the failure of another broker, and approving a revert in the middle of an
-		// outage must not make the outage look resolved.
-		if slices.ContainsFunc(p.Replicas, func(id int32) bool { return slices.Contains(down, id) }) {
-			return false
-		}
-		if agreed[name] {
-			return true
-		}
-		before, wasShort := in.State.Short[name]
-		onlyLost := !slices.ContainsFunc(missingReplicas(p), func(id int32) bool { return !slices.Contains(lost, id) })
-		return len(lost) > 0 && onlyLost || wasShort && (before == 0 || p.HasLeader && len(p.ISR) >= before)
-	}
+	return r
 }
 
 // missingReplicas are the brokers that do not serve the partition.
@@ -93,59 +75,6 @@ var (
 		"Read %s now, and fix any error. If it shows a start or log recovery in progress, wait: a restart would repeat that."}
 	belowMinISR = partitionFault{"below min ISR", "missing from the ISR:", "producers with acks=all cannot write to", awaitReplicas}
 )
-
-func describeOfflinePartitions(in *Input, subjects []subject) Problem {
-	return describePartitions(in, subjects, withoutLeader)
-}
-
-func describeUnderMinISR(in *Input, subjects []subject) Problem {
-	return describePartitions(in, subjects, belowMinISR)
-}
-
-func describePartitions(in *Input, subjects []subject, fault partitionFault) Problem {
-	wanted := make(map[subject]bool, len(subjects))
-	for _, s := range subjects {
-		wanted[s] = true
-	}
-	missing, awaited := map[int32]bool{}, map[int32]bool{}
-	partitions, _ := in.Snapshot.Partitions().Get()
-	for i := range partitions {
-		if p := &partitions[i]; wanted[subject{p.Topic, p.Partition}] {
-			for _, id := range missingReplicas(p) {
-				missing[id] = true
-				if p.HasLeader || len(p.ISR) == 0 || slices.Contains(p.ISR, id) { // only these can lead an offline partition
-					awaited[id] = true
-				}
-			}
-		}
-	}
-	counted := withoutCanary(subjects, in.Config.Canary.Topic)
-	count := humanize.Count(len(counted), "partition is", "partitions are")
-	var names []string
-	for _, s := range counted[:min(len(counted), namedAtOnce)] {
-		names = append(names, fmt.Sprintf("%s-%d", sanitize.Line(s.name), s.id))
-	}
-	c := Problem{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + fault.state + ".", Cause: fault.effect + " " + humanize.Sample(names, len(counted)),
-		Action: "Check the replicas with `kafka-topics.sh --describe`. Do not restart brokers."}
-	if omitted := len(subjects) - len(counted); omitted > 0 {
-		c.Cause += ", or " + humanize.Count(omitted, "partition", "partitions") + " of the canary"
-	}
-	planned := map[string]bool{}
-	for _, name := range plannedDowntime(in) {
-		planned[name] = true
-	}
-	for _, s := range subjects {
-		delete(planned, fmt.Sprintf("%s-%d", s.name, s.id))
-	}
-	if len(planned) > 0 {
-		c.Cause += " (not counting " + humanize.Count(len(planned), "partition", "partitions") + " that the approved plan expects to be unavailable)"
-	}
-	if ids := slices.Sorted(maps.Keys(awaited)); len(ids) > 0 {
-		c.Headline = fmt.Sprintf("%s %s; %s %s.", count, fault.state, fault.brokers, nodeList(*in, ids))
-		c = c.running(fault.action, logsAct(in, ids[0]))
-	}
-	return c.restoringWrites(in)
-}
 
 // withoutCanary omits the canary's partitions, which affect no application, unless they are the only ones.
 func withoutCanary(subjects []subject, topic string) []subject {
@@ -172,7 +101,7 @@ func (p Problem) restoringWrites(in *Input) Problem {
 		p.Cause += "; a Kafka bug keeps partition leaders from changing any ISR until a restart"
 	} else if len(p.Nodes) > 0 {
 		return p
-	} else if _, behind, _ := underReplicated(*in); len(behind) > 0 {
+	} else if behind := in.underReplicated().behind; len(behind) > 0 {
 		backlog, _ := describeCatchUp(*in)
 		p.Nodes, p.Cause = behind, p.Cause+"; "+uncapitalize(nodesAre(in, behind))+" running but out of the ISR"+backlog
 		return p.running(awaitReplicas, logsAct(in, behind[0]))
@@ -180,15 +109,12 @@ func (p Problem) restoringWrites(in *Input) Problem {
 	return p
 }
 
-func findCanaryStall(in *Input) ([]subject, bool) {
-	announced := canaryDownAsPlanned(in)
-	if !in.CanaryRunning || announced {
-		return nil, announced || !in.State.CanaryTopic // a canary that has stopped proves nothing
+func findCanaryStall(in *Input) reading {
+	if announced := canaryDownAsPlanned(in); !in.CanaryRunning || announced {
+		return reading{untracked: true, unknown: !announced && in.State.CanaryTopic} // a canary that has stopped proves nothing
 	}
-	if !in.Snapshot.CanaryStats.Known() {
-		return nil, false
-	}
-	return when(unplannedStall(in) > gates.WriteLimit(in.Config.Drill.MaxUnavailable))
+	stalled := unplannedStall(in) > gates.WriteLimit(in.Config.Drill.MaxUnavailable)
+	return reading{affected: clusterIf(stalled), unknown: !in.Snapshot.CanaryStats.Known()}
 }
 
 // clientsWait is how long producers may stall before the banner reports it.
@@ -196,26 +122,20 @@ const clientsWait = 10 * time.Second
 
 // canaryWrites describes whether a problem already affects producers.
 func canaryWrites(in *Input) string {
-	c, ok := in.Snapshot.CanaryStats.Get()
-	if !ok || !in.CanaryRunning || c.LastAck.IsZero() || c.Stall+in.Snapshot.Begun.Sub(in.Snapshot.CanaryStats.Begun()) >= clientsWait/2 {
-		return ""
-	}
-	return "The canary can write at the moment."
+	c := orZero(in.Snapshot.CanaryStats)
+	recent := c.Stall+in.Snapshot.Begun.Sub(in.Snapshot.CanaryStats.Begun()) < clientsWait/2
+	return textIf(in.CanaryRunning && !c.LastAck.IsZero() && recent, "The canary can write at the moment.")
 }
 
 func waitingProducers(in *Input) []subject {
-	c, ok := in.Snapshot.CanaryStats.Get()
-	return clusterIf(ok && unplannedStall(in) >= clientsWait && !c.LastAck.IsZero())
+	return clusterIf(unplannedStall(in) >= clientsWait && !orZero(in.Snapshot.CanaryStats).LastAck.IsZero())
 }
 
 func describeCanaryStall(in *Input, _ []subject) Problem {
 	stats, _ := in.Snapshot.CanaryStats.Get()
 	p := Problem{causeID: "clients", rank: urgent, Nodes: unreachable(in, in.Inventory.Brokers), Since: in.Snapshot.CanaryStats.Begun().Add(-stats.Stall),
 		Headline: "Producers have been unable to write for " + formatDuration(stats.Stall) + ".", Cause: "the canary's produce requests are not acknowledged"}
-	action := "Look for errors in the server log: %s."
-	if len(in.Inventory.Brokers) > 1 {
-		action = "Check the brokers' server logs, beginning with %s."
-	}
+	action := humanize.Plural(len(in.Inventory.Brokers), "Look for errors in the server log: %s.", "Check the brokers' server logs, beginning with %s.")
 	if stats.Denied {
 		p.Cause = "Kafka rejects the canary's produce requests with an authorization error"
 		action = "Check that the ACLs allow migrator's user to write to the topic " + in.Config.Canary.Topic + ". " + action
@@ -224,21 +144,52 @@ func describeCanaryStall(in *Input, _ []subject) Problem {
 }
 
 // latestRestart is the broker that migrator has restarted last, or else the first one.
-func latestRestart(in *Input) (id int32) {
-	for i, n := range in.Inventory.Brokers {
-		if i == 0 || in.State.Nodes[n.ID].Restarted.After(in.State.Nodes[id].Restarted) {
-			id = n.ID
-		}
-	}
-	return id
+func latestRestart(in *Input) int32 {
+	restarted := func(n cluster.Node) time.Time { return in.State.Nodes[n.ID].Restarted }
+	return slices.MaxFunc(in.Inventory.Brokers, func(a, b cluster.Node) int { return restarted(a).Compare(restarted(b)) }).ID
 }
 
 // findCanaryStartFailure covers a service that starts in the middle of an outage.
-func findCanaryStartFailure(in *Input) ([]subject, bool) {
-	return when(in.CanaryError != "" && !canaryDownAsPlanned(in))
+func findCanaryStartFailure(in *Input) reading {
+	return when(in.CanaryError != "").while(!canaryDownAsPlanned(in))
 }
 
 func describeCanaryStartFailure(in *Input, _ []subject) Problem {
 	return Problem{Headline: "The canary cannot start.", Cause: truncateReason(sanitize.Line(in.CanaryError)),
 		Action: "Check that the brokers are reachable and that the topic " + in.Config.Canary.Topic + " is available."}
+}
+
+func (s subject) partition() string { return fmt.Sprintf("%s-%d", s.name, s.id) }
+
+func plannedPartitions(in *Input) map[string]bool { return lists.Set(plannedDowntime(in)) }
+
+func (fault partitionFault) describe(in *Input, subjects []subject) Problem {
+	wanted := lists.Set(subjects)
+	missing, awaited := map[int32]bool{}, map[int32]bool{}
+	affected := func(p facts.Partition) bool { return wanted[subject{p.Topic, p.Partition}] }
+	for _, p := range lists.Filter(orZero(in.Snapshot.Partitions()), affected) {
+		for _, id := range missingReplicas(&p) {
+			missing[id] = true
+			if p.HasLeader || len(p.ISR) == 0 || slices.Contains(p.ISR, id) { // only these can lead an offline partition
+				awaited[id] = true
+			}
+		}
+	}
+	counted := withoutCanary(subjects, in.Config.Canary.Topic)
+	count := humanize.Count(len(counted), "partition is", "partitions are")
+	names := lists.Map(lists.First(counted, namedAtOnce), func(s subject) string { return sanitize.Line(s.partition()) })
+	c := Problem{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + fault.state + ".",
+		Cause: fault.effect + " " + humanize.Sample(names, len(counted)), Action: "Check the replicas with `kafka-topics.sh --describe`. Do not restart brokers."}
+	if omitted := len(subjects) - len(counted); omitted > 0 {
+		c.Cause += ", or " + humanize.Count(omitted, "partition", "partitions") + " of the canary"
+	}
+	listed := lists.Set(lists.Map(subjects, subject.partition))
+	if planned := lists.Count(plannedDowntime(in), func(name string) bool { return !listed[name] }); planned > 0 {
+		c.Cause += " (not counting " + humanize.Count(planned, "partition", "partitions") + " that the approved plan expects to be unavailable)"
+	}
+	if ids := slices.Sorted(maps.Keys(awaited)); len(ids) > 0 {
+		c.Headline = fmt.Sprintf("%s %s; %s %s.", count, fault.state, fault.brokers, nodeList(*in, ids))
+		c = c.running(fault.action, logsAct(in, ids[0]))
+	}
+	return c.restoringWrites(in)
 }

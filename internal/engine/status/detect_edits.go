@@ -7,9 +7,10 @@ import (
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/config"
 	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
 	"migrator/internal/phases/diffgroup"
@@ -18,23 +19,18 @@ import (
 )
 
 // harmlessEdits returns the edited files, unless one of them raises a safety alarm.
-func harmlessEdits(in *Input) (out []subject) {
-	if in.State.Finished {
-		return nil // the files are the operator's again
+func harmlessEdits(in *Input) []subject {
+	ids := slices.Sorted(maps.Keys(in.Edits))
+	if in.State.Finished || slices.ContainsFunc(ids, func(id int32) bool { return !in.Edits[id].Harmless }) {
+		return nil // after the migration, the files are the operator's again
 	}
-	for _, id := range slices.Sorted(maps.Keys(in.Edits)) {
-		if !in.Edits[id].Harmless {
-			return nil
-		}
-		out = append(out, subject{id: id})
-	}
-	return out
+	return nodeSubjects(ids)
 }
 
-func findHarmlessEdits(in *Input) ([]subject, bool) {
+func findHarmlessEdits(in *Input) reading {
 	found := harmlessEdits(in)
 	v, _ := in.Judgement.Verdict(gates.FilesOurs)
-	return found, len(found) > 0 || v.Result != gates.Unknown
+	return reading{affected: found, untracked: len(in.Edits) > 0, unknown: len(found) == 0 && v.Result == gates.Unknown}
 }
 
 func describeHarmlessEdits(in *Input, _ []subject) Problem {
@@ -46,36 +42,22 @@ const maxDiffLines = 6
 
 // aboutEdits names the nodes, files and lines in place of the hashes that a gate compares.
 func (p Problem) aboutEdits(in *Input) Problem {
-	var ids, harmless []int32
-	var paths []string
-	dangerous := slices.ContainsFunc(in.Config.Nodes, func(n config.Node) bool { return dangerouslyEdited(in, n.ID) })
-	for _, n := range in.Config.Nodes {
-		switch _, changed := in.changedFile(n.ID); {
-		case !changed:
-		case dangerous && !dangerouslyEdited(in, n.ID): // the alarm and its remedy are about the others
-			harmless = append(harmless, n.ID)
-		default:
-			ids, paths = append(ids, n.ID), append(paths, n.Host+":"+n.Properties)
-		}
+	ids := lists.Filter(cluster.IDs(in.Inventory.Nodes()), in.fileChanged)
+	var harmless []int32
+	if dangerous := lists.Filter(ids, in.dangerouslyEdited); len(dangerous) > 0 { // the alarm and its remedy are about these
+		ids, harmless = dangerous, lists.Without(ids, dangerous)
 	}
 	if len(ids) == 0 {
 		return p
 	}
-	p.ofEdits, p.Nodes, p.Headline = true, ids, "The properties file of "+nodeList(*in, ids)+" was modified outside migrator."
-	p.Cause = "the content differs from what migrator recorded, in " + humanize.List(paths, namedAtOnce)
-	if !slices.ContainsFunc(ids, func(id int32) bool { file, _ := in.Snapshot.Files[id].Get(); return file.Exists }) {
-		p.Headline, p.Cause = gates.MissingFile, "there is no "+humanize.List(paths, namedAtOnce)
-	} else if in.Blobs != nil {
-		if recorded, err := in.Blobs.Get(in.State.Nodes[ids[0]].File); err == nil {
-			file, _ := in.Snapshot.Files[ids[0]].Get()
-			lines := diffgroup.ChangedLines(plan.Diff{Unified: configgen.Diff("", recorded, file.Content)})
-			for _, line := range lines[:min(len(lines), maxDiffLines)] {
-				p.Diff = append(p.Diff, sanitize.Line(line))
-			}
-			if more := len(lines) - maxDiffLines; more > 0 {
-				p.Diff = append(p.Diff, fmt.Sprintf("and %d more", more))
-			}
-		}
+	paths := humanize.List(lists.Map(ids, func(id int32) string {
+		n, _ := in.Config.Node(id)
+		return n.Host + ":" + n.Properties
+	}), namedAtOnce)
+	p.ofEdits, p.Nodes, p.Headline, p.Cause = true, ids, gates.MissingFile, "there is no "+paths
+	if slices.ContainsFunc(ids, func(id int32) bool { return orZero(in.Snapshot.Files[id]).Exists }) {
+		p.Headline = "The properties file of " + nodeList(*in, ids) + " was modified outside migrator."
+		p.Cause, p.Diff = "the content differs from what migrator recorded, in "+paths, editedLines(in, ids[0])
 	}
 	risky, _ := in.Judgement.Verdict(gates.EditsSafe)
 	if risky.Result == gates.Fail {
@@ -83,7 +65,8 @@ func (p Problem) aboutEdits(in *Input) Problem {
 		p.then = []Remedy{{Action: risky.Action}}
 	}
 	if p.needsOperator = len(harmlessEdits(in)) > 0; p.needsOperator && !phases.MustFinish(in.State) && risky.Result != gates.Fail {
-		return p.running("If the change is intended, accept it with %s. Otherwise, restore the file. The migration waits until then.", nodePlanAct(in, "accept", "Review the edit", ""))
+		return p.running("If the change is intended, accept it with %s. Otherwise, restore the file. The migration waits until then.",
+			nodePlanAct(in, "accept", "Review the edit", ""))
 	}
 	if keys := in.Edits[ids[0]].Endangering; len(keys) > 0 && !in.State.Finished {
 		p.Cause += "; " + humanize.List(keys, namedAtOnce) + " must not change during the migration"
@@ -104,10 +87,9 @@ func (p Problem) restoringFiles(in *Input) Problem {
 		}
 		return a
 	}
-	var others []Remedy
-	for _, id := range named[1:] {
-		others = append(others, Problem{}.running("For "+nodeList(*in, []int32{id})+", %s prints its own file.", file(id)).remedy())
-	}
+	others := lists.Map(named[1:], func(id int32) Remedy {
+		return Problem{}.running("For "+nodeList(*in, []int32{id})+", %s prints its own file.", file(id)).remedy()
+	})
 	if more := p.Nodes[len(named):]; len(more) > 0 {
 		others = append(others, Remedy{Action: "Repeat that with the ID of each of " + nodeList(*in, more) + "."})
 	}
@@ -122,37 +104,62 @@ func (p Problem) restoringFiles(in *Input) Problem {
 }
 
 // pendingRestarts names the nodes on which an accepted edit may not be effective yet.
-func pendingRestarts(in *Input, nodes []Node) []string {
-	var ids []int32
-	for _, n := range nodes {
-		if n.RestartPending {
-			ids = append(ids, n.ID)
-		}
-	}
+func pendingRestarts(in *Input) []string {
+	ids := lists.Filter(cluster.IDs(in.Inventory.Nodes()), in.restartPending)
 	if len(ids) == 0 {
 		return nil
 	}
-	return []string{"the accepted edit takes effect when migrator restarts " + nodeList(*in, ids) + ", in a plan or with " + cmdline.For(in.Name, "migrator node restart --node %v", ids[0]).Code()}
-}
-
-// dangerouslyEdited reports whether a node must not start with its current file.
-func dangerouslyEdited(in *Input, id int32) bool {
-	_, changed := in.changedFile(id)
-	return changed && !in.State.Finished && !in.Edits[id].Harmless
+	restart := cmdline.For(in.Name, "migrator node restart --node %v", ids[0])
+	return []string{"the accepted edit takes effect when migrator restarts " + nodeList(*in, ids) + ", in a plan or with " + restart.Code()}
 }
 
 // editHidesData reports that only the directories which an edit has named lack a meta.properties.
 // Such a broker needs its file back, and its disk is probably intact.
 func editHidesData(in *Input, id int32) bool {
-	n, _ := in.Config.Node(id)
-	if len(n.LogDirs) > 0 || in.Blobs == nil || !dangerouslyEdited(in, id) {
+	if n, _ := in.Config.Node(id); len(n.LogDirs) > 0 || !in.dangerouslyEdited(id) {
 		return false
 	}
-	file, err := in.Blobs.Get(in.State.Nodes[id].File)
-	if err != nil {
-		return false
-	}
+	file, stored := in.recordedFile(id)
 	recorded, err := configgen.LogDirs(file)
-	dirs, _ := in.Snapshot.Meta[id].Get()
-	return err == nil && !slices.ContainsFunc(dirs, func(d facts.MetaProperties) bool { return !d.Exists && slices.Contains(recorded, d.Dir) })
+	lost := func(d facts.MetaProperties) bool { return !d.Exists && slices.Contains(recorded, d.Dir) }
+	return stored && err == nil && !slices.ContainsFunc(orZero(in.Snapshot.Meta[id]), lost)
 }
+
+// editedLines are redacted.
+func editedLines(in *Input, id int32) []string {
+	recorded, ok := in.recordedFile(id)
+	if !ok {
+		return nil
+	}
+	lines := diffgroup.ChangedLines(plan.Diff{Unified: configgen.Diff("", recorded, orZero(in.Snapshot.Files[id]).Content)})
+	shown := lists.Map(lists.First(lines, maxDiffLines), sanitize.Line)
+	if more := len(lines) - len(shown); more > 0 {
+		return append(shown, fmt.Sprintf("and %d more", more))
+	}
+	return shown
+}
+
+func (in *Input) recordedFile(id int32) ([]byte, bool) {
+	if in.Blobs == nil {
+		return nil, false
+	}
+	content, err := in.Blobs.Get(in.State.Nodes[id].File)
+	return content, err == nil
+}
+
+func (in *Input) fileChanged(id int32) bool {
+	_, changed := in.changedFile(id)
+	return changed
+}
+
+func (in *Input) restartPending(id int32) bool {
+	return in.State.Nodes[id].BeforeEdit != "" && !in.State.Finished
+}
+
+// dangerouslyEdited reports whether a node must not start with its current file.
+func (in *Input) dangerouslyEdited(id int32) bool {
+	return in.fileChanged(id) && !in.State.Finished && !in.Edits[id].Harmless
+}
+
+// fileMode is the mode in which a node would start. It is empty if that is unknown.
+func fileMode(in *Input, id int32) cluster.Mode { return orZero(in.Snapshot.Files[id]).Mode }

@@ -2,11 +2,12 @@ package status
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/traffic"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -14,49 +15,40 @@ import (
 
 // notReady counts the blocking findings of preflight.
 func notReady(in *Input, _ []Problem) []Problem {
-	p, ok := in.Snapshot.Preflight.Get()
 	gated := in.State.Run == nil && in.State.Phase == cluster.Initial && !in.State.Did(string(cluster.Initial))
 	headline, state := "Not ready to migrate: ", ""
 	if a := in.Course.Adoption; a != nil {
 		gated, headline, state = slices.Contains(a.Plan.Enter, gates.Preflight), "Not ready to adopt the migration: ", adoptionState(in)
 	}
-	if !ok || !gated || len(p.Blocks) == 0 {
+	survey := orZero(in.Snapshot.Preflight)
+	if !gated || len(survey.Blocks) == 0 {
 		return nil
 	}
-	blocks := p.Causes()
-	cause := blocks[0].Text
-	if state != "" {
-		cause = humanize.Sentences(state, cause)
-	}
-	return []Problem{{ID: "preflight", causeID: "preflight", needsOperator: true, Gates: gates.BlockingFinding.Gates(),
-		Headline: headline + humanize.Count(len(blocks), "blocking finding", "blocking findings") + ".", Cause: cause,
-		Action: "Run preflight. Each finding includes its remedy.", Command: act("preflight", "Show findings", preflightCommand(in.Name, in.Config.Source))}}
+	blocks := survey.Causes()
+	return []Problem{{causeID: "preflight", needsOperator: true, Gates: gates.BlockingFinding.Gates(),
+		Headline: headline + humanize.Count(len(blocks), "blocking finding", "blocking findings") + ".",
+		Cause:    lists.Join(". ", strings.TrimSuffix(state, "."), blocks[0].Text),
+		Action:   "Run preflight. Each finding includes its remedy.", Command: preflightAct(in)}}
 }
 
 // failingGates are the gates that fail although no node or service is known to be down.
-func failingGates(in *Input, found []Problem) []Problem {
-	caused := slices.ContainsFunc(found, func(p Problem) bool { return p.causeID != "" && p.ID != lagging && p.ID != FileEdited })
-	var out []Problem
-	for _, v := range in.Judgement.Verdicts {
+func failingGates(in *Input, found []Problem) (out []Problem) {
+	caused := slices.ContainsFunc(found, func(p Problem) bool { return p.holds() && p.ID != lagging })
+	edit, _ := lists.Find(found, func(p Problem) bool { return p.ID == FileEdited })
+	described := slices.Concat(edit.Gates, in.lagging().Gates, lists.Map(in.Traffic.Open(), gates.GateOfIncident))
+	for _, v := range in.verdicts(gates.Fail) {
 		deletesRecords := v.Profile().Has(gates.Urgent)
-		edited := slices.ContainsFunc(found, func(p Problem) bool { return p.ID == FileEdited && slices.Contains(p.Gates, v.Gate) })
-		if explained := edited || caused && !deletesRecords; explained || v.Result != gates.Fail {
-			continue
-		}
+		explained := caused && !deletesRecords || slices.Contains(described, v.Gate)
 		starting := in.State.Finished && in.Now.Sub(v.Since) < minSlowDuration // after the migration, operators restart nodes as they like
-		described := slices.ContainsFunc(in.Traffic.Incidents, func(i traffic.Incident) bool { return i.Open() && gates.GateOfIncident(i) == v.Gate })
-		if described || !matters(*in, v) || later(in, v) || underWay(in, v) || starting || slices.Contains(in.lagging().Gates, v.Gate) {
+		expected := starting || later(in, v) || underWay(in, v)
+		if explained || expected {
 			continue
 		}
 		p := gateProblem(in, v.Verdict)
 		if p.ID, p.causeID = ConditionID(v.Gate), v.Gate; deletesRecords {
-			p.rank = urgent
+			p.rank, p.harm = urgent, gates.DataLoss
 		}
-		for _, other := range in.Judgement.Verdicts {
-			if other.WaitsFor == v.Gate {
-				p.Hides = append(p.Hides, other.Gate)
-			}
-		}
+		p.Hides = gateNames(lists.Filter(in.Judgement.Verdicts, func(other gates.Judged) bool { return other.WaitsFor == v.Gate }))
 		out = append(out, p)
 	}
 	slices.SortStableFunc(out, func(a, b Problem) int { return len(b.Hides) - len(a.Hides) })
@@ -67,35 +59,29 @@ func failingGates(in *Input, found []Problem) []Problem {
 func underWay(in *Input, v gates.Judged) bool {
 	profile := v.Profile()
 	inGrace := profile.Grace > 0 && in.Now.Sub(v.Since) <= profile.Grace
-	if expectedWhileJoining(in, v) || awaitsCanary(in, v) || inGrace {
-		return true
-	}
 	step, ok := in.State.OpenStep()
 	begun := slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].Begun.IsZero() })
 	affectedByStep := slices.Contains(step.Done, v.Gate) || profile.Has(gates.FailsInDrills) || len(in.Busy) > 0
-	if drillOnTime(in) && begun && affectedByStep {
+	onlyAfterStep := ok && len(lists.Without(v.Sets, []string{gates.StepKey(step.ID, "done")})) == 0
+	_, acting := pendingAction(in, step)
+	switch fails := v.Result == gates.Fail; {
+	case expectedWhileJoining(in, v), awaitsCanary(in, v), inGrace, drillOnTime(in) && begun && affectedByStep:
 		return true
-	}
-	if !ok || slices.ContainsFunc(v.Sets, func(key string) bool { return key != gates.StepKey(step.ID, "done") }) {
+	case !onlyAfterStep, step.Kind.Soaks(): // a soak only watches these gates
 		return false
-	}
-	switch step.Kind {
-	case plan.SoakBegin, plan.SoakEnd:
-		return false // they only watch these gates
-	case plan.Watch:
-		seen, _ := in.Snapshot.OldClients.Get()
+	case step.Kind == plan.Watch:
+		seen := orZero(in.Snapshot.OldClients)
 		return len(seen.Clients)+len(seen.Blind) == 0
-	case plan.Roll:
-		_, _, slow := checkSlowStep(*in, step)
-		if profile.Has(gates.Urgent) && v.Result == gates.Fail {
-			slow = in.Now.Sub(v.Since) >= noticeAfter
-		}
-		return !slow && !(profile.Has(gates.Permanent) && v.Result == gates.Fail)
-	default: // the effects of an action take a while to show
-		acting := slices.ContainsFunc(in.State.Work(step), func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].Succeeded() })
+	case step.Kind != plan.Roll: // the effects of an action take a while to show
 		justActed := in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.LastEffect)) <= minSlowDuration
 		mayTakeLong := delayedBySync(in) || step.Untimed()
 		return acting || justActed || mayTakeLong
+	case fails && profile.Has(gates.Permanent):
+		return false
+	case fails && profile.Has(gates.Urgent):
+		return in.Now.Sub(v.Since) < noticeAfter
+	default: // a gate says nothing about a start that has not happened
+		return acting || !stepIsSlow(in)
 	}
 }
 
@@ -112,16 +98,34 @@ func waitingFor(in Input) string {
 }
 
 // failingSince is when the first of these gates stopped passing; zero if none did.
-func failingSince(in *Input, names []string) (since time.Time) {
-	for _, v := range in.Judgement.Verdicts {
-		if v.Result != gates.Pass && !v.Since.IsZero() && slices.Contains(names, v.Gate) && (since.IsZero() || v.Since.Before(since)) {
-			since = v.Since
-		}
-	}
-	return since
+func failingSince(in *Input, names []string) time.Time {
+	held := lists.Filter(in.Judgement.Verdicts, func(v gates.Judged) bool { return v.Result != gates.Pass && slices.Contains(names, v.Gate) })
+	return earliest(lists.Map(held, func(v gates.Judged) time.Time { return v.Since }))
 }
 
-func faultOf(gate string) string {
-	info, _ := gates.Describe(gate)
-	return info.Fault
+func faultOf(gate string) string { return gateInfo(gate).Fault }
+
+// verdicts are those with a result, of the gates that matter now.
+func (in *Input) verdicts(result gates.Result) []gates.Judged {
+	return lists.Filter(in.Judgement.Verdicts, func(v gates.Judged) bool { return v.Result == result && matters(*in, v) })
+}
+
+func gateNames(verdicts []gates.Judged) []string {
+	return lists.Map(verdicts, func(v gates.Judged) string { return v.Gate })
+}
+
+// overriddenGates lists what still fails, although it holds nothing.
+func overriddenGates(in *Input, _ []Problem) []Problem {
+	return lists.Map(lists.Filter(in.Judgement.Verdicts, func(v gates.Judged) bool { return v.Accepted }), func(v gates.Judged) Problem {
+		p, _ := Problem{Headline: v.Headline(), Cause: v.Summary}.aboutBatch(in, v.Gate)
+		return Problem{ID: ConditionID(v.Gate), Accepted: true, rank: background, Gates: []string{v.Gate}, Headline: p.Headline, Cause: p.Cause}
+	})
+}
+
+// pendingAction is the first action that the step has yet to complete before its gates count.
+func pendingAction(in *Input, step plan.Step) (plan.Action, bool) {
+	if step.ID == "" {
+		return plan.Action{}, false
+	}
+	return lists.Find(in.State.Work(step), func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].Succeeded() })
 }

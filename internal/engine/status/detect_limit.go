@@ -6,19 +6,16 @@ import (
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 )
 
 // findConnectionLimits adds the brokers that still read the limit from ZooKeeper, as they do while dual write is stalled.
-func findConnectionLimits(in *Input) (subjects []subject, known bool) {
+func findConnectionLimits(in *Input) reading {
 	stray := phases.StrayLimits(in.State, in.Situation)
-	for _, n := range in.Inventory.Brokers {
-		if slices.Contains(stray, n.ID) || limitedByZooKeeper(in, n.ID) {
-			subjects = append(subjects, subject{id: n.ID})
-		}
-	}
-	return subjects, true
+	limited := func(id int32) bool { return slices.Contains(stray, id) || limitedByZooKeeper(in, id) }
+	return reading{affected: nodeSubjects(lists.Filter(cluster.IDs(in.Inventory.Brokers), limited))}
 }
 
 func limitedByZooKeeper(in *Input, id int32) bool {
@@ -28,10 +25,7 @@ func limitedByZooKeeper(in *Input, id int32) bool {
 }
 
 func describeConnectionLimits(in *Input, subjects []subject) Problem {
-	p := Problem{causeID: string(ConnectionLimited), rank: outage, needsOperator: true}
-	for _, s := range subjects {
-		p.Nodes = append(p.Nodes, s.id)
-	}
+	p := Problem{causeID: string(ConnectionLimited), rank: outage, needsOperator: true, Nodes: nodesOf(subjects)}
 	p.Headline = nodesAre(in, p.Nodes) + " unable to serve clients because of migrator's connection limit."
 	const limit = "migrator sets max.connections for the seconds before a stop, and has not been able to remove it."
 	switch {

@@ -1,12 +1,14 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
@@ -19,45 +21,34 @@ const divergedAfter = 20 * time.Second
 
 // dualWriting reports whether ZooKeeper is currently expected to follow the metadata log.
 func dualWriting(in *Input) (writing, known bool) {
-	if in.State.Phase.Index() < cluster.Load.Index() || in.State.Phase == cluster.Finalize || !quorumRequired(in) {
+	log, read := in.Snapshot.Log.Get()
+	step, stepping := activeStep(in)
+	// These steps change the active controller on purpose.
+	failsOver := step.Kind == plan.Copy || drilling(in) || anyController(in, step.Batch)
+	switch {
+	case in.State.Phase.Index() < cluster.Load.Index(), in.State.Phase == cluster.Finalize, !quorumRequired(in):
 		return false, true
-	}
-	log, ok := in.Snapshot.Log.Get()
-	if !ok {
+	case !read, in.Judgement.Sync.Running(), stepping && failsOver && in.Judgement.Sync.State != gates.SyncStalled:
 		return false, false
+	default:
+		return log.Image.HasState && log.Image.State == cluster.StateMigration, true
 	}
-	if in.Judgement.Sync.Running() {
-		return false, false
-	}
-	if step, stepping := activeStep(in); stepping && in.Judgement.Sync.State != gates.SyncStalled {
-		// These steps change the active controller on purpose.
-		restartsController := slices.ContainsFunc(in.Inventory.Controllers, func(n cluster.Node) bool { return slices.Contains(step.Batch, n.ID) })
-		if step.Kind == plan.Copy || drilling(in) || restartsController {
-			return false, false
-		}
-	}
-	return log.Image.HasState && log.Image.State == cluster.StateMigration, true
 }
 
 // findDualWriteStall makes the version of /migration the subject: a controller that lags
 // but still writes changes it, and never outlasts the delay.
-func findDualWriteStall(in *Input) ([]subject, bool) {
-	if writing, known := dualWriting(in); !writing {
-		return nil, known
-	}
+func findDualWriteStall(in *Input) reading {
 	if in.Judgement.Sync.State == gates.SyncStalled {
-		return when(true)
+		return when(true).duringDualWrite(in)
 	}
 	znode, ok := in.Snapshot.Migration.Get()
-	if outdated := in.Snapshot.Log.Begun().Sub(in.Snapshot.Migration.Begun()) > raiseAfter/2; !ok || outdated { // an old read always looks stalled
-		return nil, false
-	}
-	log, _ := in.Snapshot.Log.Get()
+	outdated := in.Snapshot.Log.Begun().Sub(in.Snapshot.Migration.Begun()) > raiseAfter/2 // an old read always looks stalled
+	r := reading{unknown: !ok || outdated}
 	// The high watermark is the offset after the last record.
-	if behind, written := znode.Behind(log.HighWatermark); written && behind <= 1 {
-		return nil, true
+	if behind, written := znode.Behind(orZero(in.Snapshot.Log).HighWatermark); !written || behind > 1 {
+		r.affected = []subject{{id: znode.Version}}
 	}
-	return []subject{{id: znode.Version}}, true
+	return r.duringDualWrite(in)
 }
 
 func describeDualWriteStall(in *Input, _ []subject) Problem {
@@ -94,38 +85,33 @@ func mayFailOver(in *Input) bool {
 	}
 	return len(in.Inventory.Controllers) != 2 && !slices.ContainsFunc(in.Inventory.Controllers, func(n cluster.Node) bool {
 		api, _ := in.Snapshot.API[n.ID].Get()
-		_, edited := in.changedFile(n.ID)
-		return !api.ZkMigrationReady || edited || !in.Snapshot.Files[n.ID].Known()
+		return !api.ZkMigrationReady || in.fileChanged(n.ID) || !in.Snapshot.Files[n.ID].Known()
 	})
 }
 
-func findDivergence(in *Input) ([]subject, bool) {
-	if writing, known := dualWriting(in); !writing {
-		return nil, known
-	}
-	return unaccepted(in, in.Monitor.differences), true
+// findDivergence leaves the accepted differences to the problem of their gate.
+func findDivergence(in *Input) reading {
+	all := in.Monitor.differences
+	return reading{affected: unaccepted(in, all), untracked: len(all) > 0}.duringDualWrite(in)
 }
 
 // directChanges are shown at once, because the next approval may lead to a failover.
 func directChanges(in *Input) []subject {
-	if writing, _ := dualWriting(in); !writing {
-		return nil
-	}
-	return unaccepted(in, in.Monitor.resync.Direct)
+	return reading{affected: unaccepted(in, in.Monitor.resync.Direct)}.duringDualWrite(in).affected
 }
 
-func unaccepted(in *Input, differences []string) (out []subject) {
-	for _, d := range differences {
-		if !slices.ContainsFunc(in.State.Accepted, func(a gates.Acceptance) bool { return a.Gate == gates.Parity && slices.Contains(a.Subjects, d) }) {
-			out = append(out, subject{name: d})
-		}
-	}
-	return out
+func unaccepted(in *Input, differences []string) []subject {
+	overrides := lists.Filter(in.State.Accepted, func(a gates.Acceptance) bool { return a.Gate == gates.Parity })
+	return namedSubjects(lists.Without(differences, lists.FlatMap(overrides, func(a gates.Acceptance) []string { return a.Subjects })))
 }
 
 func describeDivergence(in *Input, subjects []subject) Problem {
-	return Problem{Headline: "ZooKeeper and the KRaft metadata log have diverged.", Cause: humanize.Sample([]string{truncateReason(subjects[0].name)}, len(subjects)),
-		Gates: gates.Divergence.Gates()}.aboutDifferences(in)
+	p := Problem{Headline: "ZooKeeper and the KRaft metadata log have diverged.", Gates: gates.Divergence.Gates(),
+		Cause: humanize.Sample([]string{truncateReason(subjects[0].name)}, len(subjects))}
+	if len(in.Monitor.resync.Direct) > 0 { // a failover would discard them
+		p.revert, p.traits = obstacle{availability: RevertUnsafe, note: "ZooKeeper has changes that the metadata log lacks"}, forbidsStops
+	}
+	return p.aboutDifferences(in)
 }
 
 // diverged reports that the gate parity fails for more than stale quotas.
@@ -161,36 +147,21 @@ const (
 	flagPending     = "pending migration flag"
 )
 
-func findSafetyAlarms(in *Input) ([]subject, bool) {
-	if in.State.Finished {
-		return nil, true // files and nodes are the operator's again
-	}
-	var out []subject
-	if c := canaryOf(*in); c != nil && (in.CanaryRunning || in.State.CanaryTopic) && c.Lost+c.Violations > 0 {
-		out = append(out, subject{name: lostRecords})
-	}
-	canWait := unlistedCanWait(in)
-	if in.Located.Emergency != "" && !(canWait && len(in.Located.Unlisted) > 0) {
-		out = append(out, subject{name: impossibleState})
-	}
-	var failing []string
-	for _, v := range phases.FailingAlarms(in.State, in.Judgement) {
-		failing = append(failing, v.Gate)
-	}
+func findSafetyAlarms(in *Input) reading {
+	canary, canWait := cmp.Or(canaryOf(*in), &facts.Felt{}), unlistedCanWait(in)
+	failing := gateNames(phases.FailingAlarms(in.State, in.Judgement))
 	// A block is lifted only when its gate passes, so it outlasts a gate that reads unknown.
-	if b := in.State.Blocked; b != nil && slices.Contains(phases.Alarms(), b.Gate) && !slices.Contains(failing, b.Gate) {
+	if b := in.State.Blocked; b != nil && slices.Contains(phases.Alarms(), b.Gate) {
 		failing = append(failing, b.Gate)
 	}
-	for _, gate := range failing {
-		// Before the first roll, a broker that is merely down is no alarm.
-		if !gates.ProfileOf(gate).Has(gates.FailsWithNode) || in.State.Phase != cluster.Initial && !canWait {
-			out = append(out, subject{name: gate})
-		}
+	if in.State.Phase == cluster.Initial || canWait { // before the first roll, a broker that is merely down is no alarm
+		failing = lists.Without(failing, gates.With(gates.FailsWithNode))
 	}
-	if len(awaitingFlag(in)) > 0 {
-		out = append(out, subject{name: flagPending})
-	}
-	return out, true
+	names := slices.Concat([]string{
+		textIf((in.CanaryRunning || in.State.CanaryTopic) && canary.Lost+canary.Violations > 0, lostRecords),
+		textIf(in.Located.Emergency != "" && !(canWait && len(in.Located.Unlisted) > 0), impossibleState),
+	}, failing, []string{textIf(len(awaitingFlag(in)) > 0, flagPending)})
+	return reading{affected: namedSubjects(lists.Distinct(names))}.while(!in.State.Finished) // files and nodes are the operator's again
 }
 
 func describeSafetyAlarms(in *Input, subjects []subject) Problem {
@@ -217,62 +188,31 @@ func describeSafetyAlarms(in *Input, subjects []subject) Problem {
 		if v.Result != gates.Fail && in.State.Blocked != nil {
 			return recordedBlock(in)
 		}
-		return gateProblem(in, v.Verdict)
+		p := gateProblem(in, v.Verdict)
+		if slices.Contains(p.Gates, gates.NoKRaftBroker) {
+			p.harm = gates.DataLoss
+		}
+		return p
 	}
 }
 
 // furtherAlarms lists the failing alarms that neither the condition nor the block describes.
-func furtherAlarms(in *Input, found []Problem) (out []Problem) {
-	i := slices.IndexFunc(found, func(p Problem) bool { return p.ID == SafetyAlarm && !p.Recovering })
-	if i < 0 {
-		return nil
-	}
-	described := append(gates.With(gates.FailsWithNode), found[i].Gates...)
-	if b := in.State.Blocked; b != nil {
-		described = append(described, b.Gate)
-	}
-	for _, v := range phases.FailingAlarms(in.State, in.Judgement) {
-		if !slices.Contains(described, v.Gate) {
-			p := gateProblem(in, v.Verdict)
-			p.ID, p.Severity, p.rank = ConditionID(v.Gate), SeverityCritical, urgent
-			out = append(out, p)
-		}
-	}
-	return out
+func furtherAlarms(in *Input, found []Problem) []Problem {
+	alarm, ok := lists.Find(found, current(SafetyAlarm))
+	described := slices.Concat(gates.With(gates.FailsWithNode), alarm.Gates, []string{in.block().Gate})
+	further := lists.Filter(phases.FailingAlarms(in.State, in.Judgement), func(v gates.Judged) bool {
+		return ok && !slices.Contains(described, v.Gate)
+	})
+	return lists.Map(further, func(v gates.Judged) Problem {
+		p := gateProblem(in, v.Verdict)
+		p.ID, p.Severity, p.rank = ConditionID(v.Gate), SeverityCritical, urgent
+		return p
+	})
 }
 
-func findSlowStep(in *Input) ([]subject, bool) {
-	step, stepping := activeStep(in)
-	manual := step.Untimed() || slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return a.Manual }) || in.Asked != nil
-	if !stepping || manual || step.Kind.Soaks() {
-		return nil, true
-	}
-	_, _, slow := checkSlowStep(*in, step)
-	return when(slow)
-}
-
-// slowRestart includes a manual restart, which is shown but raises no alert.
-func slowRestart(in *Input) []subject {
-	step, stepping := activeStep(in)
-	_, _, slow := checkSlowStep(*in, step)
-	return clusterIf(stepping && slow && (step.Kind == plan.Roll || step.Kind == plan.FlagBack))
-}
-
-func describeSlowStep(in *Input, _ []subject) Problem {
-	step, _ := in.State.OpenStep()
-	spent, usual, _ := checkSlowStep(*in, step)
-	p := Problem{Nodes: step.Batch, Headline: "The step " + step.ID + " is taking longer than usual.", Cause: fmt.Sprintf("it has run for %s; %s was expected", formatDuration(spent), formatDuration(usual))}
-	if try, failed := phases.RepeatedRequest(in.State); failed {
-		p.Cause += ". migrator is repeating a request that has failed: " + truncateReason(try.Detail)
-	}
-	if len(slowRestart(in)) == 0 {
-		return p.running("Check what it waits for: %s.", gatesAct(in))
-	}
-	p.Headline = fmt.Sprintf("%s taking longer than usual to restart: %s instead of %s.", nodesAre(in, step.Batch), formatDuration(spent), formatDuration(usual))
-	p.Cause = waitingFor(*in)
-	if ids := stillStopping(*in, step); len(ids) > 0 {
-		p.Headline = fmt.Sprintf("%s %s not stopped after %s.", humanize.Capitalize(nodeList(*in, ids)), humanize.Plural(len(ids), "has", "have"), formatDuration(spent))
-		p.Nodes, p.Cause, p.Gates, p.rank = ids, "the process has not been seen to exit since the stop command", step.Done, urgent
-	}
-	return p.running("Check the server log: %s.", logsAct(in, p.Nodes[0]))
+func (r reading) duringDualWrite(in *Input) reading {
+	writing, known := dualWriting(in)
+	r = r.while(writing)
+	r.unknown = r.unknown || !known
+	return r
 }

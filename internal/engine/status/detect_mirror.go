@@ -2,7 +2,7 @@ package status
 
 import "migrator/internal/base/sanitize"
 
-func findMirrorBehind(in *Input) ([]subject, bool) {
+func findMirrorBehind(in *Input) reading {
 	return when(in.MirrorBehind != nil)
 }
 

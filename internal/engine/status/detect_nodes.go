@@ -8,7 +8,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
 
@@ -55,13 +55,7 @@ func silent(in *Input, id int32) bool {
 // unreachable lists the nodes that should answer requests and do not. A frozen process
 // still runs, so the answer counts and not the process.
 func unreachable(in *Input, nodes []cluster.Node) []int32 {
-	var ids []int32
-	for _, n := range nodes {
-		if silent(in, n.ID) && expectedUp(in, n) {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
+	return cluster.IDs(lists.Filter(nodes, func(n cluster.Node) bool { return silent(in, n.ID) && expectedUp(in, n) }))
 }
 
 // activeStep is the open step, unless it is blocked or held: only then are its effects intended.
@@ -78,17 +72,17 @@ func drilling(in *Input) bool {
 
 func drillBegun(in *Input) time.Time {
 	step, _ := in.State.OpenStep()
-	begun := in.State.Run.OpenedAt
-	for _, a := range step.Actions { // a retry may have repeated it
-		begun = phases.Latest(begun, in.State.Run.Actions[a.ID].Begun)
-	}
-	return begun
+	begun := lists.Map(step.Actions, func(a plan.Action) time.Time { return in.State.Run.Actions[a.ID].Begun }) // a retry may have repeated it
+	return slices.MaxFunc(append(begun, in.State.Run.OpenedAt), time.Time.Compare)
 }
 
 // findBrokerOutage does not wait for partition metadata: with most brokers frozen it is
 // stale or cannot be read.
-func findBrokerOutage(in *Input) ([]subject, bool) {
-	return when(2*len(unreachable(in, in.Inventory.Brokers)) > len(in.Inventory.Brokers))
+func findBrokerOutage(in *Input) reading {
+	down := unreachable(in, in.Inventory.Brokers)
+	all := cluster.IDs(slices.Concat(in.Inventory.Brokers, lostBrokers(in)))
+	uncounted := lists.Count(all, func(id int32) bool { return silent(in, id) }) > len(down)
+	return reading{affected: clusterIf(2*len(down) > len(in.Inventory.Brokers)), planned: clusterIf(uncounted)}
 }
 
 func mostBrokersExited(in *Input) []subject {
@@ -104,37 +98,31 @@ func exited(in *Input, ids []int32) []int32 {
 }
 
 func describeBrokerOutage(in *Input, _ []subject) Problem {
-	ids := unreachable(in, in.Inventory.Brokers)
+	ids, total := unreachable(in, in.Inventory.Brokers), len(in.Inventory.Brokers)
 	c := describeNodes(in, ids)
-	c.causeID, c.rank, c.Headline = "", outage, "Most brokers are unavailable: "+nodeList(*in, ids)+"."
-	all := "The only broker is unavailable."
-	if len(in.Inventory.Brokers) > 1 {
-		all, c.Cause = "All brokers are unavailable.", fmt.Sprintf("%d of %d brokers do not respond; %s", len(ids), len(in.Inventory.Brokers), c.Cause)
-	}
-	switch {
-	case onlyMigratorCutOff(in):
-		c.Headline, c.Cause = "migrator cannot reach "+nodeList(*in, ids)+".", humanize.Sentences(c.Cause, "The canary can write, so the brokers are serving clients.")
+	c.causeID, c.rank, c.harm, c.Headline = "", outage, gates.ReadsFail, "Most brokers are unavailable: "+nodeList(*in, ids)+"."
+	c.Cause = textIf(total > 1, fmt.Sprintf("%d of %d brokers do not respond; ", len(ids), total)) + c.Cause
+	switch onlyMigratorCutOff := len(exited(in, ids)) == 0 && canaryWrites(in) != ""; {
+	case onlyMigratorCutOff:
+		c.Headline, c.harm = "migrator cannot reach "+nodeList(*in, ids)+".", gates.NoHarm
+		c.Cause = humanize.Sentences(c.Cause, "The canary can write, so the brokers are serving clients.")
 		c.Action = "First check migrator's own connection and login to the brokers. If they work, " + uncapitalize(c.Action)
-	case len(ids) == len(in.Inventory.Brokers):
-		c.Headline, c.Cause = all, humanize.Sentences(c.Cause, "Expect every client request to fail.")
+	case len(ids) == total:
+		c.Headline = humanize.Plural(total, "The only broker is unavailable.", "All brokers are unavailable.")
+		c.Cause = humanize.Sentences(c.Cause, "Expect every client request to fail.")
 	}
 	return c
 }
 
-func onlyMigratorCutOff(in *Input) bool {
-	return len(exited(in, unreachable(in, in.Inventory.Brokers))) == 0 && canaryWrites(in) != ""
-}
-
-func findDownNodes(in *Input) ([]subject, bool) {
+func findDownNodes(in *Input) reading {
 	controllers := unreachable(in, in.Inventory.Controllers)
 	if explainedByDrill(in, controllers) {
 		controllers = nil
 	}
-	var out []subject
-	for _, id := range slices.Concat(unreachable(in, in.Inventory.Brokers), controllers) {
-		out = append(out, subject{id: id})
-	}
-	return out, true
+	down := slices.Concat(unreachable(in, in.Inventory.Brokers), controllers)
+	quiet := lists.Filter(cluster.IDs(slices.Concat(in.Inventory.Nodes(), in.Inventory.Lost)), func(id int32) bool { return silent(in, id) })
+	return reading{affected: nodeSubjects(down), accepted: nodeSubjects(cluster.IDs(lostBrokers(in))),
+		planned: nodeSubjects(lists.Without(quiet, down))}
 }
 
 // drillExits are the controllers that have had no process during one drill, which stops only one.
@@ -162,24 +150,18 @@ func explainedByDrill(in *Input, ids []int32) bool {
 
 // failedNodes have no process, or answer neither through Kafka nor through their host.
 func failedNodes(in *Input) []subject {
-	var out []subject
-	for _, n := range in.Inventory.Nodes() {
+	return nodeSubjects(cluster.IDs(lists.Filter(in.Inventory.Nodes(), func(n cluster.Node) bool {
 		process := in.Snapshot.Running[n.ID]
 		running, known := process.Get()
 		silent := !known && !process.Begun().IsZero() && !in.Snapshot.API[n.ID].Known()
-		if (known && !running || silent) && watched(in, n) && !(n.Role == cluster.Controller && drillOnTime(in)) {
-			out = append(out, subject{id: n.ID})
-		}
-	}
-	return out
+		gone := known && !running || silent
+		drilled := n.Role == cluster.Controller && drillOnTime(in)
+		return gone && watched(in, n) && !drilled
+	})))
 }
 
 func describeDownNodes(in *Input, subjects []subject) Problem {
-	var ids []int32
-	for _, s := range subjects {
-		ids = append(ids, s.id)
-	}
-	return describeNodes(in, ids)
+	return describeNodes(in, nodesOf(subjects))
 }
 
 func nodesAre(in *Input, ids []int32) string {
@@ -190,8 +172,9 @@ func anyController(in *Input, ids []int32) bool {
 	return slices.ContainsFunc(in.Inventory.Controllers, func(n cluster.Node) bool { return slices.Contains(ids, n.ID) })
 }
 
-func drillOnTime(in *Input) bool {
-	step, _ := activeStep(in)
-	_, _, slow := checkSlowStep(*in, step)
-	return drilling(in) && !slow
+func drillOnTime(in *Input) bool { return drilling(in) && !stepIsSlow(in) }
+
+// lostBrokers are those that an operator has declared lost, until they return or are removed.
+func lostBrokers(in *Input) []cluster.Node {
+	return lists.Filter(in.Inventory.Lost, func(n cluster.Node) bool { return in.State.Nodes[n.ID].Absent == "" })
 }

@@ -2,10 +2,12 @@ package status
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
@@ -13,26 +15,25 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// outcomeDetector reports the brokers that respond, but lack one of the outcomes.
-func outcomeDetector(id ConditionID, title string, kind facts.LackKind, describe func(*Input, Problem, gates.Impairment) Problem) detector {
-	return detector{id: id, title: title, delay: raiseAfter, quotes: true,
-		find: func(in *Input) (subjects []subject, known bool) {
-			for _, i := range impaired(in, kind) {
-				subjects = append(subjects, subject{id: i.Broker})
-			}
-			if len(subjects) == 0 {
-				return nil, allProbed(in)
-			}
-			return subjects, kind == facts.LacksLogin || !controllerUnavailable(in)
-		},
-		describe: func(in *Input, subjects []subject) Problem {
-			found := slices.DeleteFunc(impaired(in, kind), func(i gates.Impairment) bool { return !slices.Contains(subjects, subject{id: i.Broker}) })
-			p := Problem{causeID: string(id), rank: urgent, needsOperator: true, Cause: found[0].Text, Gates: gates.ImpairedBroker.Gates()}
-			for _, i := range found {
-				p.Nodes = append(p.Nodes, i.Broker)
-			}
-			return describe(in, p, found[0])
-		}}
+// impairment completes a kind for the brokers that respond, but lack one of the outcomes.
+func impairment(k kind, lack facts.LackKind, describe func(*Input, Problem, gates.Impairment) Problem) kind {
+	brokers := func(found []gates.Impairment) []int32 {
+		return lists.Map(found, func(i gates.Impairment) int32 { return i.Broker })
+	}
+	k.severity, k.delay, k.manual, k.traits = SeverityCritical, raiseAfter, impairedSection, k.traits|quotesLog
+	k.find = func(in *Input) reading {
+		found := impaired(in, lack)
+		if len(found) == 0 {
+			return reading{unknown: !allProbed(in)}
+		}
+		return reading{affected: nodeSubjects(brokers(found)), unknown: lack != facts.LacksLogin && controllerUnavailable(in)}
+	}
+	k.describe = func(in *Input, subjects []subject) Problem {
+		found := lists.Filter(impaired(in, lack), func(i gates.Impairment) bool { return slices.Contains(subjects, subject{id: i.Broker}) })
+		return describe(in, Problem{causeID: string(k.id), rank: urgent, needsOperator: true, Nodes: brokers(found), Cause: found[0].Text,
+			Gates: gates.ImpairedBroker.Gates()}, found[0])
+	}
+	return k
 }
 
 func impaired(in *Input, kind facts.LackKind) []gates.Impairment {
@@ -42,21 +43,15 @@ func impaired(in *Input, kind facts.LackKind) []gates.Impairment {
 }
 
 func allProbed(in *Input) bool {
-	for _, probe := range in.Snapshot.Probes {
-		if !probe.Known() {
-			return false
-		}
-	}
-	return len(in.Snapshot.Probes) > 0
+	probes := slices.Collect(maps.Values(in.Snapshot.Probes))
+	return len(probes) > 0 && lists.Count(probes, facts.Fact[facts.Probe].Known) == len(probes)
 }
 
 // controllerUnavailable reports an expected wait for the controller, or an outage that has its own condition.
 func controllerUnavailable(in *Input) bool {
 	_, backlog := catchingUp(in)
 	busy := in.Judgement.Sync.Running() || backlog || in.State.Section() == plan.HandoverSection
-	return busy || in.Monitor.lasting(in.Snapshot.Begun, func(d detector) bool {
-		return d.id == QuorumUnavailable || d.id == ZooKeeperUnavailable || d.id == DualWriteStopped
-	})
+	return busy || in.Monitor.lasting(in.Snapshot.Begun, ofKinds(QuorumUnavailable, ZooKeeperUnavailable, DualWriteStopped))
 }
 
 func describeCutOff(in *Input, p Problem, first gates.Impairment) Problem {
@@ -76,7 +71,7 @@ func describeMissedTakeover(in *Input, p Problem, id int32) Problem {
 	if len(phases.Strays(in.State, in.Snapshot, in.Inventory)) > 0 {
 		return p.askingForPlan(in)
 	}
-	if _, edited := in.changedFile(id); edited && in.State.Expected()[id] != "" {
+	if in.fileChanged(id) && in.State.Expected()[id] != "" {
 		p.Action = "Restore its properties file, which " + cmdline.For(in.Name, "migrator node file --node %v", id).Code() + " prints. The status then offers its restart."
 		return p
 	}
@@ -106,7 +101,7 @@ func describeStaleMetadata(in *Input, p Problem, first gates.Impairment) Problem
 		return p.offeringRestart(in, first.Broker)
 	case !holder.KRaft():
 		p.Action = "No broker has these changes, so a znode is invalid or the controller is stuck. Run preflight, and follow its findings before you restart any node."
-		p.Command = act("preflight", "Show findings", preflightCommand(in.Name, in.Config.Source))
+		p.Command = preflightAct(in)
 		return p
 	case mayFailOver(in):
 		p.Action = fmt.Sprintf("Restart controller %d: the next active controller sends all metadata to the brokers.", leader.ID)

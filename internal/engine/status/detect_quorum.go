@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
@@ -17,43 +18,28 @@ import (
 // them, and while the open step takes away the majority of a quorum of one or two.
 func quorumRequired(in *Input) bool {
 	controllers := in.Inventory.Controllers
-	if len(in.State.Down) > 0 {
-		return false
-	}
-	up := 0
-	for _, n := range controllers {
-		if expectedUp(in, n) {
-			up++
-		}
-	}
+	up := lists.Count(controllers, func(n cluster.Node) bool { return expectedUp(in, n) })
 	if drilling(in) {
 		up--
 	}
-	return up >= quorum.Majority(len(controllers))
+	return len(in.State.Down) == 0 && up >= quorum.Majority(len(controllers))
 }
 
-func findQuorumOutage(in *Input) ([]subject, bool) {
-	if !quorumRequired(in) {
-		return nil, true
-	}
+func findQuorumOutage(in *Input) reading {
 	q := in.Pulse.Judge(in.Snapshot, in.Inventory.Controllers)
-	return when(!q.Verdict.Commits() && !(q.Verdict == quorum.Wedged && q.Headroom >= 0 && idlesSilently(in)))
+	idle := q.Verdict == quorum.Wedged && q.Headroom >= 0 && idlesSilently(in)
+	return when(!q.Verdict.Commits() && !idle).while(quorumRequired(in))
 }
 
 // idlesSilently reports whether the leader has no-op records disabled, so that its high watermark
 // does not advance while the cluster is idle.
 func idlesSilently(in *Input) bool {
-	leader, ok := in.leader.Get()
-	file, read := in.Snapshot.Files[leader.ID].Get()
-	if !ok || !read {
-		return false
-	}
-	doc, err := configgen.Parse(file.Content)
+	doc, err := configgen.Parse(orZero(in.Snapshot.Files[orZero(in.leader).ID]).Content)
 	if err != nil {
 		return false
 	}
 	interval, _ := doc.Value("metadata.max.idle.interval.ms")
-	return strings.TrimSpace(interval) == "0"
+	return in.leader.Known() && strings.TrimSpace(interval) == "0"
 }
 
 // quorumOf is nil before brokers use the quorum, and while a plan has a controller stopped.
@@ -75,7 +61,7 @@ func missingVoters(in *Input, _ []Problem) []Problem {
 	if q == nil || !q.Verdict.Commits() || q.Configured >= len(all) {
 		return nil
 	}
-	return []Problem{Problem{ID: "voters-missing", causeID: "quorum", rank: urgent, Nodes: unreachable(in, all), Gates: gates.MissingVoters.Gates(),
+	return []Problem{Problem{causeID: "quorum", rank: urgent, Nodes: unreachable(in, all), Gates: gates.MissingVoters.Gates(),
 		Headline: "Not every controller is a voter.", Cause: fmt.Sprintf("only %d of %d controllers are voters", q.Configured, len(all))}.running("Do not start a controller manually. Run %s.", quorumAct(in))}
 }
 
@@ -85,7 +71,9 @@ func describeQuorumOutage(in *Input, _ []subject) Problem {
 	controllers := in.Inventory.Controllers
 	c := Problem{causeID: "quorum", rank: outage, Gates: gates.LostMajority.Gates(), Nodes: unreachable(in, controllers),
 		Headline: "The controller quorum is not making progress."}.running(followQuorumAdvice, quorumAct(in))
-	c.revives = c.Nodes
+	if c.revives = c.Nodes; !quorumUnused(in) {
+		c.harm = gates.NoController
+	}
 	up := len(controllers) - len(c.Nodes)
 	faults, _ := loggedFaults(in)
 	c.Cause = fmt.Sprintf("%d of %d controllers are reachable; %s", up, len(controllers), withoutQuorum(in)) + faults
@@ -111,10 +99,8 @@ func describedQuorumLately(in *Input, id int32) bool {
 
 // currentLeader brings the cause of a failed drill up to date.
 func currentLeader(in *Input) string {
-	if leader, ok := in.leader.Get(); ok {
-		return fmt.Sprintf(". Controller %d is the active controller now", leader.ID)
-	}
-	return ""
+	leader, ok := in.leader.Get()
+	return textIf(ok, fmt.Sprintf(". Controller %d is the active controller now", leader.ID))
 }
 
 // withoutQuorum is the effect of a quorum that does not commit.
@@ -124,3 +110,6 @@ func quorumUnused(in *Input) bool {
 	holder, _ := in.Snapshot.Holder.Get()
 	return quorum.Unused(in.State.Phase, holder)
 }
+
+// leaderless reports that the controllers were asked, and that none leads.
+func leaderless(in *Input) bool { return len(in.Snapshot.Quorum) > 0 && !in.leader.Known() }

@@ -18,7 +18,7 @@ var repairedGates = map[changes.ID][]string{
 
 func repairOffers(in *Input) []subject { return clusterIf(len(in.RepairOffers) > 0) }
 
-func findRepairOffers(in *Input) ([]subject, bool) { return repairOffers(in), true }
+func findRepairOffers(in *Input) reading { return reading{affected: repairOffers(in)} }
 
 func describeRepairOffers(in *Input, _ []subject) Problem {
 	p := Problem{causeID: string(RepairOffered), rank: urgent, needsOperator: true, Headline: "A repair needs your approval."}
@@ -40,7 +40,7 @@ func staleTokens(in *Input, _ []Problem) []Problem {
 	if in.TokenFailure == nil {
 		return nil
 	}
-	return []Problem{{ID: tokensStale, rank: urgent, needsOperator: true, Headline: "ZooKeeper-mode brokers have outdated delegation tokens.",
+	return []Problem{{rank: urgent, needsOperator: true, Headline: "ZooKeeper-mode brokers have outdated delegation tokens.",
 		Cause:  humanize.Sentences("they reject new tokens and accept revoked ones, because migrator cannot notify them", sanitize.Cause(in.TokenFailure.Error())),
 		Action: "Allow migrator to create znodes below /delegation_token/token_changes. It retries automatically."}}
 }

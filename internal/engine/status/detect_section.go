@@ -15,13 +15,13 @@ const handoverStall = 30 * time.Second
 // findInterruptedHandover finds a revert that has stopped KRaft controllers and is not, or was
 // not, continued: a block, a lost lock, a voided plan, a restart of the service or an action that
 // hangs cut it short.
-func findInterruptedHandover(in *Input) ([]subject, bool) {
+func findInterruptedHandover(in *Input) reading {
 	s := in.State
 	holder, known := in.Snapshot.Holder.Get()
 	brokerIsController := known && holder.Present && !holder.KRaft()
 	brokersFollow := s.Window == nil || !s.Window.Ended.IsZero() || s.Run == nil
 	if brokerIsController && brokersFollow {
-		return nil, true
+		return reading{}
 	}
 	if s.Section() != plan.HandoverSection {
 		_, leads := in.leader.Get()

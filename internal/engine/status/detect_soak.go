@@ -18,12 +18,11 @@ func inSoakStep(in *Input) bool {
 	return step.Kind.Soaks()
 }
 
-func findStalledSoak(in *Input) ([]subject, bool) {
+func findStalledSoak(in *Input) reading {
 	stalled, soaking := in.Clock.Stands(in.State, in.Now)
-	if stalled && delayedBySync(in) {
-		return nil, false
-	}
-	return when(soaking && stalled)
+	r := when(stalled).while(soaking)
+	r.unknown = stalled && delayedBySync(in)
+	return r
 }
 
 func pausedSoak(in *Input) []subject {

@@ -5,23 +5,23 @@ import (
 	"slices"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 )
 
 // findChangedSets returns the first broker of each StatefulSet that restarts its pods without
 // gates, or in the wrong mode.
-func findChangedSets(in *Input) (out []subject, known bool) {
-	known = true
-	for _, id := range slices.Sorted(maps.Keys(in.Snapshot.Sets)) {
-		set, read := in.Snapshot.Sets[id].Get()
-		known = known && read
-		if startsInWrongMode(in, set) || set.Applies && !set.OnDelete {
-			out = append(out, subject{id: id})
-		}
-	}
-	return out, known || len(out) > 0
+func findChangedSets(in *Input) reading {
+	ids := slices.Sorted(maps.Keys(in.Snapshot.Sets))
+	changed := lists.Filter(ids, func(id int32) bool {
+		set := orZero(in.Snapshot.Sets[id])
+		return startsInWrongMode(in, set) || set.Applies && !set.OnDelete
+	})
+	unread := slices.ContainsFunc(ids, func(id int32) bool { return !in.Snapshot.Sets[id].Known() })
+	return reading{affected: nodeSubjects(changed), unknown: unread && len(changed) == 0}
 }
 
 func startsInWrongMode(in *Input, set facts.SetControl) bool {
@@ -40,6 +40,9 @@ func describeChangedSets(in *Input, subjects []subject) Problem {
 	}
 	p := Problem{Headline: name + " starts the brokers in ZooKeeper mode.", Nodes: misstartedBrokers(in, n.Access.Pod.Set()),
 		Cause: "its pod template has ZooKeeper's configs without migrator's changes, as after a helm upgrade or rollback"}
+	if len(p.Nodes) > 0 { // no start helps before the repair
+		p.harm = gates.ReadsFail
+	}
 	if set.Saved {
 		return p.running("Run %s now, and stop the tool that applied the chart. Then delete each broker's pod that was created since the change.", prepare)
 	}
@@ -49,14 +52,12 @@ func describeChangedSets(in *Input, subjects []subject) Problem {
 }
 
 // misstartedBrokers are those of a set that are down, or run in ZooKeeper mode although they have left it.
-func misstartedBrokers(in *Input, set config.Pod) (ids []int32) {
-	for _, n := range in.Config.Nodes {
+func misstartedBrokers(in *Input, set config.Pod) []int32 {
+	return lists.Map(lists.Filter(in.Config.Nodes, func(n config.Node) bool {
 		mode, responds := in.Snapshot.Mode(n.Node).Get()
-		if n.Access.Pod.Set() == set && (!responds || mode == cluster.ZK && in.State.Nodes[n.ID].Wrote) {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
+		wentBack := mode == cluster.ZK && in.State.Nodes[n.ID].Wrote
+		return n.Access.Pod.Set() == set && (!responds || wentBack)
+	}), func(n config.Node) int32 { return n.ID })
 }
 
 // awaitsHandBack reports that a StatefulSet may still have migrator's additions.

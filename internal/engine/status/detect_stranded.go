@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
@@ -29,23 +30,15 @@ func (p Problem) askingForPlan(in *Input) Problem {
 }
 
 // findOrphanedBrokers finds the KRaft brokers that serve clients after a revert has stopped the controllers.
-func findOrphanedBrokers(in *Input) (out []subject, known bool) {
+func findOrphanedBrokers(in *Input) reading {
 	if len(in.State.Down) == 0 || in.leader.Known() {
-		return nil, true
+		return reading{}
 	}
-	for _, n := range slices.Concat(in.Inventory.Brokers, in.Inventory.Lost) {
-		if mode, _ := in.Snapshot.Mode(n).Get(); mode == cluster.KRaft {
-			out = append(out, subject{id: n.ID})
-		}
-	}
-	return out, true
+	inKRaft := func(n cluster.Node) bool { return orZero(in.Snapshot.Mode(n)) == cluster.KRaft }
+	return reading{affected: nodeSubjects(cluster.IDs(lists.Filter(slices.Concat(in.Inventory.Brokers, in.Inventory.Lost), inKRaft)))}
 }
 
 func describeOrphanedBrokers(in *Input, subjects []subject) Problem {
-	p := Problem{Headline: fmt.Sprintf("Broker %d is running in KRaft mode without controllers.", subjects[0].id),
+	return Problem{Headline: fmt.Sprintf("Broker %d is running in KRaft mode without controllers.", subjects[0].id), Nodes: nodesOf(subjects),
 		Cause: uncapitalize(gates.StrandedImpact), Action: gates.StrandedAction(in.Name), Gates: gates.OrphanedBroker.Gates()}
-	for _, s := range subjects {
-		p.Nodes = append(p.Nodes, s.id)
-	}
-	return p
 }

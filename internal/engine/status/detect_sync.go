@@ -10,13 +10,8 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// Work of Kafka that takes long, and makes progress.
-const (
-	MetadataMigration ConditionID = "metadata-migration"
-	MetadataSync      ConditionID = "metadata-sync"
-)
-
-func longSync(in *Input, _ []Problem) []Problem {
+// longSync describes work of Kafka that takes long, and makes progress.
+func longSync(in *Input) []Problem {
 	s := in.Judgement.Sync
 	spent := in.Now.Sub(s.Begun)
 	if !s.Noticeable() || failing(in, gates.NoControllerFault) {
@@ -66,7 +61,7 @@ func (p Problem) behindDualWrite(in *Input) Problem {
 	if !in.Judgement.Sync.ZKBrokers {
 		return p
 	}
-	if sync := longSync(in, nil); len(sync) > 0 && len(exited(in, cluster.IDs(in.Inventory.Brokers))) == 0 {
+	if sync := longSync(in); len(sync) > 0 && len(exited(in, cluster.IDs(in.Inventory.Brokers))) == 0 {
 		p = p.remediedLike(sync[0])
 		p.Gates = slices.Concat(p.Gates, sync[0].Gates)
 		p.Cause = humanize.Sentences("the ZooKeeper-mode brokers have no controller, so they get no new leaders and may get no producer IDs", sync[0].Headline+" "+humanize.Capitalize(sync[0].Cause)+".")

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -36,11 +37,11 @@ func overdueUnknowns(in *Input) (out []subject) {
 }
 
 // findUnobserved raises no second alert for a fault that has one, and that hides the facts.
-func findUnobserved(in *Input) ([]subject, bool) {
-	explained := in.State.Blocked != nil || in.Monitor.lasting(in.Snapshot.Begun, func(d detector) bool {
-		return d.id.Severity() == SeverityCritical || d.id == NodeDown || d.id == StepSlow
+func findUnobserved(in *Input) reading {
+	explained := in.State.Blocked != nil || in.Monitor.lasting(in.Snapshot.Begun, func(k *kind) bool {
+		return k.severity == SeverityCritical || ofKinds(NodeDown, StepSlow)(k)
 	})
-	return when(!explained && len(overdueUnknowns(in)) > 0)
+	return when(len(overdueUnknowns(in)) > 0).while(!explained)
 }
 
 func describeUnobserved(in *Input, _ []subject) Problem {
@@ -66,17 +67,16 @@ func unknownGate(in *Input, v gates.Verdict) Problem {
 	if advice := v.Profile().WhenUnknown; advice != "" {
 		return Problem{Gates: []string{v.Gate}, Cause: v.Reason().Summary, Action: advice}
 	}
-	target := "the service that the cause names"
+	s, znode := &in.Snapshot, "ZooKeeper, where it reads "+sanitize.Line(v.Unread)
+	targets := map[string]string{
+		s.ClusterID.Source(): znode, s.Holder.Source(): znode, s.Migration.Source(): znode, s.Registered.Source(): znode,
+		s.Metadata.Source(): "the brokers", s.MinISR.Source(): "the brokers", s.Reassigning.Source(): "the brokers",
+		s.CanaryStats.Source(): "the topic " + in.Config.Canary.Topic,
+	}
+	targets[""] = "the service that the cause names"
+	target := cmp.Or(targets[v.Unread], "this source: "+sanitize.Line(v.Unread))
 	if len(v.Machines) > 0 {
 		target = humanize.Plural(len(v.Machines), "the host of ", "the hosts of ") + nodeList(*in, v.Machines)
-	} else if v.Unread != "" && v.Unread == in.Snapshot.CanaryStats.Source() {
-		target = "the topic " + in.Config.Canary.Topic
-	} else if s := &in.Snapshot; v.Unread != "" && slices.Contains([]string{s.ClusterID.Source(), s.Holder.Source(), s.Migration.Source(), s.Registered.Source()}, v.Unread) {
-		target = "ZooKeeper, where it reads " + sanitize.Line(v.Unread)
-	} else if v.Unread != "" && slices.Contains([]string{s.Metadata.Source(), s.MinISR.Source(), s.Reassigning.Source()}, v.Unread) {
-		target = "the brokers"
-	} else if v.Unread != "" {
-		target = "this source: " + sanitize.Line(v.Unread)
 	}
 	return Problem{Nodes: v.Machines, Gates: []string{v.Gate}, Cause: humanize.Sentences(v.Reason().Summary, canaryWrites(in)),
 		Action: "Check migrator's connection and permissions for " + target + ".", Command: gatesAct(in)}

@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -30,30 +31,34 @@ const (
 	processHangs
 	hostSilent
 	beingRestarted
+	acceptedAsLost
 )
 
 func outageKindOf(in *Input, id int32) outageKind {
 	n, _ := in.Config.Node(id)
-	broker := n.Role == cluster.Broker
 	switch running, known := in.Snapshot.Running[id].Get(); {
+	case slices.Contains(cluster.IDs(in.Inventory.Lost), id):
+		return acceptedAsLost
 	case reviving(in, n.Node):
 		return beingRestarted
 	case !known:
 		return hostSilent
 	case running:
 		return processHangs
-	case broker && awaitsCorrection(in, id):
-		return needsCorrection
-	case broker && formattedForAnotherCluster(in, id):
-		return foreignDisk
-	case broker && emptied(in, id) && gates.MayLead(in.Snapshot, id):
-		return emptyLastReplica
-	case broker && emptied(in, id):
-		return emptyDisk
-	case dangerouslyEdited(in, id):
-		return fileChanged
-	case !broker:
+	case n.Role == cluster.Controller && !in.dangerouslyEdited(id):
 		return controllerExited
+	case n.Role == cluster.Controller:
+		return fileChanged
+	case awaitsCorrection(in, id):
+		return needsCorrection
+	case formattedForAnotherCluster(in, id):
+		return foreignDisk
+	case emptied(in, id) && gates.MayLead(in.Snapshot, id):
+		return emptyLastReplica
+	case emptied(in, id):
+		return emptyDisk
+	case in.dangerouslyEdited(id):
+		return fileChanged
 	case stuck(in, n.Node) && in.State.Blocked.Gate == "":
 		return startFailed
 	default:
@@ -91,13 +96,15 @@ func describeNodes(in *Input, ids []int32) Problem {
 func describeOutageKind(in *Input, kind outageKind, ids []int32) Problem {
 	id, names := ids[0], nodeList(*in, ids)
 	p := Problem{causeID: "node-down", rank: urgent, Nodes: ids, revives: ids, Gates: gates.NodeFailure.Gates(), Cause: "the process is not running"}
-	if lines, ok := in.Snapshot.Lines[id].Get(); ok && len(lines.Fatal) > 0 {
+	if lines := orZero(in.Snapshot.Lines[id]); len(lines.Fatal) > 0 {
 		p.Cause = "the process has exited, and its last fatal log line is “" + sanitize.Line(lines.Fatal[len(lines.Fatal)-1]) + "”"
 	}
 	switch kind {
 	case beingRestarted:
 		return Problem{rank: background, Transient: true, Nodes: ids, Cause: "the running plan starts " + names,
 			Action: "Wait for the plan to start " + names + ". The step blocks if that fails."}
+	case acceptedAsLost:
+		p.Cause = "an operator has declared " + names + " lost, so any partition with a replica there stays under-replicated"
 	case hostSilent: // its log cannot be read either
 		p.causeID, p.Cause = "node-silent", "neither Kafka nor the host responds: "+cmp.Or(in.Snapshot.Running[id].Cause(), in.Snapshot.API[id].Cause())
 		p.Action = "Check the host and network of " + names + "."
@@ -110,9 +117,7 @@ func describeOutageKind(in *Input, kind outageKind, ids []int32) Problem {
 		p.Action = "Do not start " + names + ", because a log directory has another cluster ID. Run preflight, and follow MIG306."
 	case emptyLastReplica, emptyDisk: // each broker has its own command
 		p.revives = ids[:1]
-		for _, other := range ids[1:min(len(ids), namedAtOnce)] {
-			p.then = append(p.then, describeOutageKind(in, kind, []int32{other}).remedy())
-		}
+		p.then = lists.Map(lists.First(ids, namedAtOnce)[1:], func(id int32) Remedy { return describeOutageKind(in, kind, []int32{id}).remedy() })
 		return p.askingForReplacement(in, id)
 	case startFailed:
 		return p.running("Fix the cause that the server log of "+names+" shows: %s. `"+retryAct(in).CLI+"` then starts it.", logsAct(in, id))

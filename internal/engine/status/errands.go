@@ -1,12 +1,14 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/phases"
 	"migrator/internal/phases/plan"
@@ -73,30 +75,14 @@ func (in Input) Restores(sha string) bool {
 
 // errandNow is what a person is to do first.
 func errandNow(all []Errand) (Errand, bool) {
-	for _, e := range all {
-		if e.Now {
-			return e, true
-		}
-	}
-	return Errand{}, false
+	return lists.Find(all, func(e Errand) bool { return e.Now })
 }
 
 // short is the errand as a headline.
 func (e Errand) short(in Input) string {
 	n, _ := in.Config.Node(e.Node)
-	who := fmt.Sprintf("%s %d on %s", n.Role, e.Node, n.Host)
-	switch e.Action {
-	case plan.Write:
-		return "Replace the properties file of " + who + "."
-	case plan.FormatDirs:
-		return "Format the log directories of " + who + "."
-	case plan.Install:
-		return "Install Kafka for " + who + ", then start it."
-	case plan.Archive:
-		return "Move the log directory of " + who + " aside."
-	default:
-		return fmt.Sprintf("Manual action: %s %s.", e.Action, who)
-	}
+	format := cmp.Or(errandHeadlines[e.Action], "Manual action: "+string(e.Action)+" %s.")
+	return fmt.Sprintf(format, onHost(n))
 }
 
 // command is the errand's own, to be copied; nil where migrations.yaml names none.
@@ -108,30 +94,34 @@ func command(e Errand) *Act {
 }
 
 func errandInWords(a plan.Action, n config.Node) string {
-	who := fmt.Sprintf("%s %d on %s", n.Role, n.ID, n.Host)
-	switch a.Kind {
-	case plan.Stop:
-		return "stop " + who + " cleanly and wait until its process has exited; do not kill it"
-	case plan.Write:
-		if a.Before == "" {
-			return fmt.Sprintf("install the planned file as %s on %s, readable only by the node's user, and put a copy into the node's `access.files` directory", a.Path, n.Host)
-		}
-		return fmt.Sprintf("replace %s on %s with the planned file, keep its owner and mode, and put a copy into the node's `access.files` directory", a.Path, n.Host)
-	case plan.FormatDirs:
-		return "format the log directories of " + who + ", make the node's user their owner, and copy meta.properties into the node's `access.files` directory; do not format a directory that is already formatted"
-	case plan.Start:
-		return "start " + who
-	case plan.Archive:
-		return fmt.Sprintf("move the directory %s of %s aside, together with the copy of its meta.properties; if it is a mount point, move its %s into a new directory %s instead", a.Path, who, strings.Join(plan.QuorumFiles(), ", "), a.Inside())
-	case plan.Install:
-		return fmt.Sprintf("install Kafka %s for %s before you start it, and check that %s is still the planned file", a.Version, who, a.Path)
-	case plan.Kill:
-		return "kill " + who + " now to simulate a crash; the drill measures from the moment that migrator sees the process exit"
-	case plan.Enable:
-		return "configure " + who + " to start at boot"
-	case plan.Disable:
-		return "prevent " + who + " from starting again"
-	default:
-		return string(a.Kind) + " " + who
+	text := cmp.Or(errandTexts[a.Kind], string(a.Kind)+" {node}")
+	if a.Kind == plan.Write && a.Before == "" {
+		text = "install the planned file as {path} on {host}, readable only by the node's user, " + keepACopy
 	}
+	return strings.NewReplacer("{node}", onHost(n), "{host}", n.Host, "{path}", a.Path, "{version}", a.Version,
+		"{files}", strings.Join(plan.QuorumFiles(), ", "), "{inside}", a.Inside()).Replace(text)
+}
+
+func onHost(n config.Node) string { return fmt.Sprintf("%s %d on %s", n.Role, n.ID, n.Host) }
+
+var errandHeadlines = map[plan.ActionKind]string{
+	plan.Write:      "Replace the properties file of %s.",
+	plan.FormatDirs: "Format the log directories of %s.",
+	plan.Install:    "Install Kafka for %s, then start it.",
+	plan.Archive:    "Move the log directory of %s aside.",
+}
+
+const keepACopy = "and put a copy into the node's `access.files` directory"
+
+var errandTexts = map[plan.ActionKind]string{
+	plan.Stop:  "stop {node} cleanly and wait until its process has exited; do not kill it",
+	plan.Write: "replace {path} on {host} with the planned file, keep its owner and mode, " + keepACopy,
+	plan.FormatDirs: "format the log directories of {node}, make the node's user their owner, and copy meta.properties into the node's " +
+		"`access.files` directory; do not format a directory that is already formatted",
+	plan.Archive: "move the directory {path} of {node} aside, together with the copy of its meta.properties; " +
+		"if it is a mount point, move its {files} into a new directory {inside} instead",
+	plan.Install: "install Kafka {version} for {node} before you start it, and check that {path} is still the planned file",
+	plan.Kill:    "kill {node} now to simulate a crash; the drill measures from the moment that migrator sees the process exit",
+	plan.Enable:  "configure {node} to start at boot",
+	plan.Disable: "prevent {node} from starting again",
 }

@@ -1,54 +1,66 @@
 package status
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
+	"migrator/internal/phases"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
 
-// eta estimates the remaining time of the running or offered plan in seconds. It returns nil if any
-// remaining step has no estimate.
-func eta(in Input) *float64 {
-	if in.State.Run == nil {
-		return offeredSeconds(in.Offer)
+// eta estimates the remaining time of the running or offered plan in seconds. It is nil if that is
+// unknown: a step has no estimate, the plan has overrun it, or the plan is not making progress.
+func eta(in *Input, stalled bool) (seconds *float64, overdue bool) {
+	run := in.State.Run
+	if run == nil {
+		return offeredSeconds(in.Offer), false
 	}
-	total, pace := 0.0, medianRestartSeconds(in.State)
-	for _, st := range undone(in.State) {
-		sec := st.Expected
-		if st.Kind == plan.Roll && pace != nil {
-			sec = pace
+	total, overrun, pace := 0.0, 0.0, medianRestartSeconds(in.State)
+	for _, st := range lists.Filter(run.Plan.Steps, func(st plan.Step) bool { return run.Done[st.ID].IsZero() }) {
+		expected := st.Expected
+		switch st.Kind {
+		case plan.SoakBegin:
+			continue
+		case plan.SoakEnd:
+			total += max(in.Clock.Target(run.Plan)-in.Clock.Elapsed, 0).Seconds()
+			continue
+		case plan.Roll:
+			expected = cmp.Or(pace, expected)
+		default:
 		}
-		if st.Kind == plan.SoakEnd {
-			rest := max(in.Clock.Target(in.State.Run.Plan)-in.Clock.Elapsed, 0).Seconds()
-			sec = &rest
+		if expected == nil {
+			return nil, false
 		}
-		if st.Kind == plan.SoakBegin {
-			zero := 0.0
-			sec = &zero
+		left := *expected
+		if st.ID == run.Open && !in.held {
+			left -= in.Now.Sub(phases.Latest(run.OpenedAt, run.ResumedAt)).Seconds()
 		}
-		if sec == nil {
-			return nil
-		}
-		spent := 0.0
-		if st.ID == in.State.Run.Open && st.Kind != plan.SoakEnd {
-			spent = in.Now.Sub(in.State.Run.OpenedAt).Seconds()
-		}
-		total += max(*sec-spent, 0) / float64(expectedBatch(in.State.Run, st))
+		total, overrun = total+max(left, 0)/float64(expectedBatch(run, st)), max(overrun, -left)
 	}
-	total += catchUpTime(in).Seconds()
-	return &total
+	// A short overrun hardly changes the estimate of a long plan, and a shrinking backlog has its own.
+	backlog := catchUpTime(*in).Seconds()
+	overdue = backlog == 0 && (overrun > total || stepIsSlow(in))
+	return pointerIf(total+backlog, !overdue && !stalled), overdue
+}
+
+// TimeLeft describes the estimate of the running or offered plan. It is empty if there is nothing to say.
+func (s Status) TimeLeft() string {
+	if s.ETASeconds == nil {
+		return textIf(s.Overdue, "longer than estimated, time left unknown")
+	}
+	return textIf(*s.ETASeconds >= 1, "about "+humanize.Span(Seconds(*s.ETASeconds))+" left")
 }
 
 func offeredSeconds(offer *plan.Plan) *float64 {
 	if offer == nil {
 		return nil
 	}
-	if total, waits := offer.Duration(); len(waits) == 0 {
-		return new(total.Seconds())
-	}
-	return nil
+	total, waits := offer.Duration()
+	return pointerIf(total.Seconds(), len(waits) == 0)
 }
 
 // expectedBatch returns how many steps are expected to run concurrently, including this one. Once
@@ -83,15 +95,7 @@ const minPaceSamples = 3
 // medianRestartSeconds returns the median duration of the running plan's restarts so far. It
 // replaces the plan's estimate, which comes from other plans or from a small cluster.
 func medianRestartSeconds(s record.State) *float64 {
-	if s.Run == nil {
-		return nil
-	}
-	done := 0
-	for _, step := range s.Run.Plan.Steps {
-		if step.Kind == plan.Roll && !s.Run.Done[step.ID].IsZero() {
-			done++
-		}
-	}
+	done := lists.Count(s.Run.Plan.Steps, func(step plan.Step) bool { return step.Kind == plan.Roll && !s.Run.Done[step.ID].IsZero() })
 	all := s.Took[plan.Roll]
 	took := slices.Sorted(slices.Values(all[max(len(all)-done, 0):]))
 	if len(took) < minPaceSamples {

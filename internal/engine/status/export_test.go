@@ -1,9 +1,6 @@
 package status
 
-import (
-	"maps"
-	"slices"
-)
+import "migrator/internal/base/lists"
 
 // Sections are the links into the manual.
-var Sections = append(slices.Collect(maps.Values(sections)), blocksSection)
+var Sections = lists.Distinct(append(lists.Map(kinds, func(k kind) string { return k.manual }), outagesSection))

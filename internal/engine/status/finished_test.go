@@ -56,11 +56,13 @@ func TestBuild_ReportsProblemsAfterFinish(t *testing.T) {
 				in.Snapshot.Begun = in.Snapshot.Begun.Add(time.Second)
 				in.Snapshot.Quorum[3003] = facts.Known(facts.Quorum{}, "test", in.Snapshot.Begun)
 				in.Pulse = in.Pulse.See(in.Snapshot, in.Config.Inventory().Controllers)
+				in.Now = in.Snapshot.Begun
 				in.Monitor = in.Monitor.Observe(in, gates.Memory{})
 			}
 			s := Build(in)
-			if s.RunStatus != Finished || !strings.HasPrefix(s.Headline, tt.want) || !strings.Contains(s.Next, tt.next) {
-				t.Errorf("%s\n%q\n%q", s.RunStatus, s.Headline, s.Next)
+			if s.RunStatus != Finished || !strings.HasPrefix(s.Story.Headline, tt.want) ||
+				!strings.Contains(Instruction(s.Story.ToDo, s.Story.Act), tt.next) {
+				t.Errorf("%s\n%q\n%q", s.RunStatus, s.Story.Headline, Instruction(s.Story.ToDo, s.Story.Act))
 			}
 		})
 	}

@@ -4,14 +4,14 @@ import (
 	"fmt"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
 
 // hasFrozenISR reports whether the partition's leader can no longer change its ISRs.
 func hasFrozenISR(in *Input, p facts.Partition) bool {
-	lines, _ := in.Snapshot.Lines[p.Leader].Get()
-	return p.HasLeader && lines.FreezesISR()
+	return p.HasLeader && orZero(in.Snapshot.Lines[p.Leader]).FreezesISR()
 }
 
 // withFrozenISRRemedy sets what the operator must do if frozen ISRs hold the roll: override the
@@ -25,10 +25,8 @@ func (p Problem) withFrozenISRRemedy(in *Input) (_ Problem, ok bool) {
 		return p.running("Override the gate "+v.Gate+"; waiting does not help: %s. First check that unclean.leader.election.enable is false. "+
 			"Expect an outage and its alert: from the next restart until the plan has restarted their leaders, these partitions reject writes or are offline.", overrideAct(in.Name, v.Gate)), true
 	}
-	for _, v := range in.Judgement.Verdicts {
-		if v.Result == gates.Fail && len(v.FrozenLeaders) > 0 && matters(*in, v) {
-			return p.restartingFrozenLeader(in, v.FrozenLeaders[0]), true
-		}
+	if v, ok := lists.Find(in.verdicts(gates.Fail), func(v gates.Judged) bool { return len(v.FrozenLeaders) > 0 }); ok {
+		return p.restartingFrozenLeader(in, v.FrozenLeaders[0]), true
 	}
 	return p, false
 }

@@ -38,10 +38,10 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 	remedy := info.Profile.Remedy
 	leader, hasLeader := in.leader.Get()
 	holder, _ := in.Snapshot.Holder.Get()
-	switch step, _ := in.State.OpenStep(); {
-	case info.BatchFault != "" && len(step.Batch) > 0:
-		p.Nodes, p.Command = step.Batch, logsAct(in, step.Batch[0])
-		p.Headline = humanize.Capitalize(humanize.Plural(len(step.Batch), "", "at least one of ")+nodeList(*in, step.Batch)) + " " + info.BatchFault
+	v, _ := in.Judgement.Verdict(gate)
+	switch batch, ofBatch := p.aboutBatch(in, gate); {
+	case ofBatch:
+		p = batch
 		if remedy == gates.CorrectOrOverride {
 			p.Command = nil // the server log adds nothing to the gate's advice
 			p.Action += " To override: `" + overrideAct(in.Name, gate).CLI + "`."
@@ -65,7 +65,7 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 		return p.running("This takes a few seconds after an election. If it lasts, look for a migration fault with %s.", logsAct(in, leader.ID))
 	case remedy == gates.FixControllerFault:
 		p.Cause = strings.TrimSuffix(p.Cause, ".") + ". A fault can make a controller resign, so the active one may keep changing; " + withoutQuorum(in)
-		if v, _ := in.Judgement.Verdict(gate); len(v.Nodes) > 0 {
+		if len(v.Nodes) > 0 {
 			p.Nodes, p.Command = v.Nodes, logsAct(in, v.Nodes[0])
 		}
 	case remedy == gates.ReturnController && in.Judgement.Sync.State != gates.SyncStalled:
@@ -79,20 +79,30 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 		}
 	case remedy == gates.EnableMigration && in.State.Run == nil && in.State.Reached == cluster.Finalize:
 		return p.running("Finalize has ended halfway, so do not restart or fail over any controller. Run %s, which first enables migration again.", revertAct(in, cluster.Load))
-	case remedy == gates.RejoinBroker:
-		if v, _ := in.Judgement.Verdict(gate); len(v.Nodes) > 0 {
-			return p.joining(in, "Run %s, which rewrites that file as version 0.", "add", v.Nodes[0])
-		}
+	case remedy == gates.RejoinBroker && len(v.Nodes) > 0:
+		return p.joining(in, "Run %s, which rewrites that file as version 0.", "add", v.Nodes[0])
 	case remedy == gates.UpgradeClients:
 		return p.withOldClients(in)
 	case remedy == gates.AcceptEdit:
 		return p.aboutEdits(in)
 	}
-	if v, _ := in.Judgement.Verdict(gate); v.Result == gates.Fail && v.Restart != nil {
+	if v.Result == gates.Fail && v.Restart != nil {
 		p.Action = v.Action // a block has recorded earlier advice
 		return p.offeringRestart(in, *v.Restart)
 	}
 	return p
+}
+
+// aboutBatch names the nodes of the open step, if the gate is about them.
+func (p Problem) aboutBatch(in *Input, gate string) (_ Problem, ok bool) {
+	info, _ := gates.Describe(gate)
+	step, _ := in.State.OpenStep()
+	if info.BatchFault == "" || len(step.Batch) == 0 {
+		return p, false
+	}
+	p.Nodes, p.Command = step.Batch, logsAct(in, step.Batch[0])
+	p.Headline = humanize.Capitalize(humanize.Plural(len(step.Batch), "", "at least one of ")+nodeList(*in, step.Batch)) + " " + info.BatchFault
+	return p, true
 }
 
 const findFault = "Find the exception behind these faults with %s, and fix its cause."

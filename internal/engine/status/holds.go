@@ -72,7 +72,7 @@ func (s *Status) describeSchedule(in Input) {
 		}
 	}
 	if in.Hold != nil {
-		s.ETASeconds, s.Story.SecondsLeft = nil, nil
+		s.ETASeconds, s.Story.SecondsLeft, s.Overdue = nil, nil, false
 	}
 }
 

@@ -9,7 +9,8 @@ func withoutLock(in *Input, _ []Problem) []Problem {
 	if !ok || d.Held || in.State.Finished {
 		return nil
 	}
-	c := Problem{ID: gates.OneDriver, causeID: gates.OneDriver, rank: urgent, Headline: faultOf(gates.OneDriver), Cause: gates.WithoutLock(d), Action: gates.LockAction(d), Gates: gates.LostLock.Gates()}
+	c := Problem{causeID: gates.OneDriver, rank: urgent, Headline: faultOf(gates.OneDriver),
+		Cause: gates.WithoutLock(d), Action: gates.LockAction(d), Gates: gates.LostLock.Gates()}
 	if d.Stale != "" {
 		c.Headline, c.Cause = "The data directory is out of date.", d.Stale
 	}

@@ -137,7 +137,8 @@ func emptiedBroker(in *Input, found []Problem) []Problem {
 		return nil
 	}
 	n := in.Inventory.Brokers[i]
-	p := Problem{ID: diskEmpty, rank: halting, needsOperator: true, Nodes: []int32{n.ID}, revives: []int32{n.ID}, Headline: fmt.Sprintf("Broker %d may have an empty disk.", n.ID)}.
+	p := Problem{rank: halting, needsOperator: true, Nodes: []int32{n.ID}, revives: []int32{n.ID},
+		Headline: fmt.Sprintf("Broker %d may have an empty disk.", n.ID)}.
 		askingForReplacement(in, n.ID)
 	if held {
 		p.Cause, p.Action, p.Command = in.State.Blocked.Why, in.State.Blocked.ToDo, nil
@@ -148,7 +149,7 @@ func emptiedBroker(in *Input, found []Problem) []Problem {
 		p.Cause, p.Action, p.Command, p.Gates = humanize.Sentences(gate.Summary, gate.Impact), gate.Action, nil, []string{gate.Gate}
 	}
 	if slices.ContainsFunc(found, func(other Problem) bool {
-		otherAlarm := other.ID == SafetyAlarm && !other.Recovering && !slices.Contains(other.Gates, gates.FilesOurs)
+		otherAlarm := current(SafetyAlarm)(other) && !slices.Contains(other.Gates, gates.FilesOurs)
 		return other.ID == QuorumUnavailable || other.ID == ZooKeeperUnavailable || otherAlarm
 	}) {
 		p.rank = urgent

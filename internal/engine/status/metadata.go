@@ -32,9 +32,7 @@ func metadataOf(in *Input, detected []Problem) Metadata {
 	log, _ := in.Snapshot.Log.Get()
 	holder, _ := in.Snapshot.Holder.Get()
 	behind, measured := in.Snapshot.DualWriteLag(in.Inventory.Controllers)
-	halted := slices.ContainsFunc(detected, func(p Problem) bool {
-		return !p.Recovering && slices.Contains([]ConditionID{DualWriteStopped, QuorumUnavailable}, p.ID)
-	})
+	halted := slices.ContainsFunc(detected, current(DualWriteStopped, QuorumUnavailable))
 	switch {
 	case in.State.Phase == cluster.Finalize || log.Image.State == cluster.StatePostMigration:
 		return Metadata{State: InKRaft}
@@ -58,8 +56,5 @@ const recentWaits = 5 * time.Second
 
 func produceWaitOf(in *Input) *float64 {
 	c, ok := in.Snapshot.CanaryStats.Get()
-	if !ok || !in.CanaryRunning {
-		return nil
-	}
-	return new(facts.LongestWait(c.Waits, c.Stall, in.Now.Add(-recentWaits)).Seconds())
+	return pointerIf(facts.LongestWait(c.Waits, c.Stall, in.Now.Add(-recentWaits)).Seconds(), ok && in.CanaryRunning)
 }

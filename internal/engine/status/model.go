@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/engine/commands"
 	"migrator/internal/kafka/cluster"
@@ -53,16 +54,12 @@ type Status struct {
 	Remedies      []Remedy           `json:"remedies,omitempty"`         // of all problems, in the order in which to apply them
 	Armed         string             `json:"armed,omitempty"`            // what is approved, scheduled or paused, and by whom
 	Incidents     []record.Condition `json:"recent_incidents,omitempty"` // conditions that ended in the last day, newest first
-	Reminders     []string           `json:"reminders,omitempty"`        // what needs an operator, but is not urgent
 	LoadDrill     string             `json:"-"`                          // the cost of a drill in load, if one can start
-	Unapplied     []string           `json:"unapplied,omitempty"`        // changes to migrations.yaml that are not in effect
 	Detail        string             `json:"detail"`                     // the current decision, in terms of steps and gates
-	Conditions    []Condition        `json:"conditions"`                 // most severe first
-	Headline      string             `json:"headline"`
 	Since         *time.Time         `json:"since"`
-	Next          string             `json:"next"`
 	Story         Story              `json:"story"`
 	ETASeconds    *float64           `json:"eta_seconds"`
+	Overdue       bool               `json:"eta_overdue,omitempty"` // the running plan has overrun its estimate, so ETASeconds is null
 	Attempt       int                `json:"attempt"`
 	Reverts       int                `json:"reverts,omitempty"` // how many were approved
 	Step          *StepView          `json:"step"`              // the open one
@@ -100,8 +97,6 @@ type Status struct {
 	CommandTable commands.Table `json:"commands"`
 	// RecentPlans are the plans that were approved or have ended last, oldest first.
 	RecentPlans []record.PlanResult `json:"recent_plans,omitempty"`
-	// Unresolved are the reminders of faults that an operator has accepted, and that have not ended.
-	Unresolved []string `json:"unresolved,omitempty"`
 	// QuorumUnused is set while the brokers do not depend on the KRaft controllers.
 	QuorumUnused bool `json:"quorum_unused,omitempty"`
 	// Windows are the change windows in effect, or nil.
@@ -179,14 +174,8 @@ type Replicas struct {
 
 // BrokersIn are the ids of the brokers that are known to run in a mode, ascending.
 func (s Status) BrokersIn(mode cluster.Mode) []int32 {
-	var ids []int32
-	for _, n := range s.Nodes {
-		if n.Role == cluster.Broker && n.Mode != nil && *n.Mode == mode {
-			ids = append(ids, n.ID)
-		}
-	}
-	slices.Sort(ids)
-	return ids
+	found := lists.Filter(s.Nodes, func(n Node) bool { return n.Role == cluster.Broker && n.Mode != nil && *n.Mode == mode })
+	return slices.Sorted(slices.Values(lists.Map(found, func(n Node) int32 { return n.ID })))
 }
 
 // Soak is the required healthy time.
@@ -292,11 +281,7 @@ func (p Plan) NameBatch(ids []int32) string { return p.RoleOf(ids[0]).NameNodes(
 
 // DiffGroups groups the nodes that get the same change.
 func (p Plan) DiffGroups() diffgroup.Index {
-	steps := make([]plan.Step, len(p.Steps))
-	for i, s := range p.Steps {
-		steps[i] = s.Step
-	}
-	return diffgroup.New(steps)
+	return diffgroup.New(lists.Map(p.Steps, func(s StepView) plan.Step { return s.Step }))
 }
 
 // StepView is one step for people: the plan's step with how far it is.

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
@@ -126,15 +125,18 @@ func TestMonitor_UnknownNeitherRaisesNorResolves(t *testing.T) {
 	}
 }
 
-func TestDetectors_CoverEveryCondition(t *testing.T) {
-	ids := []ConditionID{MigrationBroken, ServiceDown} // reported without facts
-	for _, d := range detectors() {
-		if d.find != nil {
-			ids = append(ids, d.id)
+func TestKinds_AreComplete(t *testing.T) {
+	for _, k := range kinds {
+		tracked := k.find != nil && k.describe != nil
+		if tracked == (k.check != nil) {
+			t.Errorf("%q needs either check, or find and describe", k.id)
 		}
-	}
-	if odd := slices.Concat(lists.Without(ids, ConditionIDs()), lists.Without(ConditionIDs(), ids)); len(odd) > 0 {
-		t.Errorf("only one of detectors and ConditionIDs has %v", odd)
+		if tracked && k.severity != "" && k.title == "" {
+			t.Errorf("%q has no title for its recovery", k.id)
+		}
+		if k.id != "" && kindOf(k.id).severity != k.severity {
+			t.Errorf("%q has two severities", k.id)
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"migrator/internal/base/cmdline"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -32,7 +33,7 @@ func Labels() []string {
 
 // Name is the displayed state.
 func (t Story) Name() string {
-	if t.State == StoryYourTurn && t.Act != nil && (t.Act.Verb == "advance" || t.Act.Verb == "revert") {
+	if t.State == StoryYourTurn && t.Act.is("advance", "revert") {
 		return StateNeedsApproval
 	}
 	return map[StoryState]string{
@@ -43,7 +44,7 @@ func (t Story) Name() string {
 
 // DiscouragesApproval reports whether a plan can be approved although a problem should be fixed first.
 func (t Story) DiscouragesApproval() bool {
-	return t.Problem != "" && t.Act != nil && t.Act.Verb == "advance"
+	return t.Problem != "" && t.Act.is("advance")
 }
 
 // State is the displayed state.
@@ -53,12 +54,13 @@ func (s Status) State() string { return s.Story.Name() }
 // the place of the state: an outage must not read as "Waiting". Nor must a problem that asks for an action.
 func (s Status) Label() (label string, since *time.Time) {
 	lead, troubled := s.Lead()
-	worst := slices.IndexFunc(s.Problems, func(p Problem) bool { return p.Severity == SeverityCritical })
+	conditions := s.Conditions()
+	worst, _ := lists.Find(s.Problems, func(p Problem) bool { return p.Severity == SeverityCritical })
 	switch {
 	case lead.Recovering:
 		return LabelRecovering, nil
-	case s.Critical() && len(s.Conditions) > 0 && (worst < 0 || !s.Problems[worst].Recovering):
-		return LabelCritical, stamp(s.Conditions[0].Since)
+	case s.Critical() && len(conditions) > 0 && !worst.Recovering:
+		return LabelCritical, stamp(conditions[0].Since)
 	case s.Approvals.Pending():
 		return StateNeedsApproval, stamp(s.Approvals.Given[0].At)
 	case lead.ID == notConfirmed:

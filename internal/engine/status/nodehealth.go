@@ -3,6 +3,7 @@ package status
 import (
 	"slices"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -71,15 +72,13 @@ func (s *Status) HealthOf(node Node) NodeHealth {
 
 // PlannedStops lists the controllers that need not be in the quorum now.
 func (s Status) PlannedStops() []int32 {
-	var ids []int32
-	for _, node := range s.Nodes {
+	// A drill can stop any controller between two polls. Without a phase, every controller is idle.
+	idle := lists.Filter(s.Nodes, func(node Node) bool {
 		n := nodeInStatus{node, &s}
-		// A drill can stop any controller between two polls. Without a phase, every controller is idle.
-		if n.isController() && s.Phase != nil && (n.Idle || n.mayBeDrilled()) {
-			ids = append(ids, n.ID)
-		}
-	}
-	return ids
+		mayBeStopped := n.Idle || n.mayBeDrilled()
+		return n.isController() && s.Phase != nil && mayBeStopped
+	})
+	return lists.Map(idle, func(n Node) int32 { return n.ID })
 }
 
 // InBatch reports whether the open step works on the node.
@@ -145,7 +144,7 @@ func (s *Status) batchIsBack() bool {
 func (s *Status) quorumHealthy() bool { return s.Quorum != nil && s.Quorum.Verdict == quorum.Healthy }
 
 func (s *Status) hasQuorumProblem() bool {
-	return slices.ContainsFunc(s.Problems, func(p Problem) bool { return slices.Contains(p.Gates, gates.QuorumFormed) })
+	return slices.ContainsFunc(s.OpenProblems(), func(p Problem) bool { return slices.Contains(p.Gates, gates.QuorumFormed) })
 }
 
 // quorumUnconfirmed is false during an election that the plan has caused.
@@ -154,6 +153,6 @@ func (s *Status) quorumUnconfirmed() bool {
 		return s.hasQuorumProblem()
 	}
 	leaderless := !slices.ContainsFunc(s.Nodes, func(n Node) bool { return n.Leader })
-	unplanned := s.Story.ToDo != nothing && len(s.Problems) > 0 || s.Revert.Discouraged()
+	unplanned := s.Story.ToDo != nothing && len(s.OpenProblems()) > 0 || s.Revert.Discouraged()
 	return leaderless && s.hasQuorumProblem() || !s.Quorum.Verdict.Commits() && unplanned
 }

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
 )
@@ -30,26 +30,11 @@ func (o Override) String() string {
 	return operator(o.By) + " has overridden the gate " + o.Gate + " " + o.Scope() + "."
 }
 
-func overridesOf(s record.State) (out []Override) {
+func overridesOf(s record.State) []Override {
 	if s.Finished {
 		return nil
 	}
-	for _, a := range s.Accepted {
-		out = append(out, Override{Gate: a.Gate, Subjects: a.Subjects, Lasting: gates.Lasting(a.Gate), By: a.By, At: a.At, Reason: a.Reason})
-	}
-	return out
-}
-
-// lostBrokers names the brokers that an operator has declared lost, until they return or are removed.
-func lostBrokers(nodes []Node) []string {
-	var ids []int32
-	for _, n := range nodes {
-		if n.Lost && n.Absent == "" {
-			ids = append(ids, n.ID)
-		}
-	}
-	if len(ids) == 0 {
-		return nil
-	}
-	return []string{cluster.Broker.NameNodes(ids) + humanize.Plural(len(ids), " is", " are") + " down and accepted as lost, so any partition with a replica there stays under-replicated"}
+	return lists.Map(s.Accepted, func(a gates.Acceptance) Override {
+		return Override{Gate: a.Gate, Subjects: a.Subjects, Lasting: gates.Lasting(a.Gate), By: a.By, At: a.At, Reason: a.Reason}
+	})
 }

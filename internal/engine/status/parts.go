@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
@@ -17,33 +18,18 @@ import (
 )
 
 func nodeOf(in *Input, n cluster.Node, replicas map[int32]Replicas) Node {
-	out := Node{ID: n.ID, Role: n.Role, Host: n.Host, Rack: n.Rack, WantedMode: wanted(in, n), LastRestart: stamp(in.State.Nodes[n.ID].Restarted), Idle: !watched(in, n) && !stuck(in, n)}
-	if sha, changed := in.changedFile(n.ID); changed {
-		out.Restore = fileAt(in.Name, sha)
-	}
-	out.RestartPending = in.State.Nodes[n.ID].BeforeEdit != "" && !in.State.Finished
-	mode := in.Snapshot.Mode(n)
-	if m, ok := mode.Get(); ok {
-		out.Mode = &m
-	} else {
-		out.Unknown = mode.Cause()
-	}
-	if v, ok := in.Snapshot.Running[n.ID].Get(); ok {
-		out.Running = &v
-	}
-	if api, _ := in.Snapshot.API[n.ID].Get(); in.Config.Journey() {
-		out.Kafka = api.Series
-	}
-	canary, _ := in.Snapshot.CanaryStats.Get()
-	out.CanaryLatencyMS = float64(canary.Latency[n.ID].Microseconds()) / 1000
-	out.Registered = registered(&in.Snapshot, n)
+	s, recorded := &in.Snapshot, in.State.Nodes[n.ID]
+	mode, holder := s.Mode(n), orZero(s.Holder)
 	leader, hasLeader := in.leader.Get()
-	if hasLeader {
-		out.Lag = lag(leader, n)
-		out.Leader = leader.ID == n.ID
-	}
-	if h, ok := in.Snapshot.Holder.Get(); ok && h.Present && !h.KRaft() && h.ID == n.ID {
-		out.Leader = true
+	out := Node{ID: n.ID, Role: n.Role, Host: n.Host, Rack: n.Rack, Registered: registered(s, n), Lag: lag(leader, n),
+		Mode: pointerIf(mode.Get()), Unknown: mode.Cause(), WantedMode: wanted(in, n), Running: pointerIf(s.Running[n.ID].Get()),
+		Kafka: textIf(in.Config.Journey(), orZero(s.API[n.ID]).Series), LastRestart: stamp(recorded.Restarted),
+		Restore: textIf(in.fileChanged(n.ID), fileAt(in.Name, recorded.File)), RestartPending: in.restartPending(n.ID),
+		Idle: !watched(in, n) && !stuck(in, n), CanaryLatencyMS: float64(orZero(s.CanaryStats).Latency[n.ID].Microseconds()) / 1000}
+	holdsZnode := holder.Present && !holder.KRaft() && holder.ID == n.ID
+	out.Leader = hasLeader && leader.ID == n.ID || holdsZnode
+	if slices.Contains(in.Inventory.Lost, n) {
+		out.Lost, out.Absent = true, recorded.Absent
 	}
 	if r := replicas[n.ID]; n.Role == cluster.Broker && replicas != nil {
 		out.Replicas, out.ISRFull = &r, new(r.InSync == r.Total)
@@ -54,61 +40,36 @@ func nodeOf(in *Input, n cluster.Node, replicas map[int32]Replicas) Node {
 // wanted is the mode the open or next unfinished step of the plan gives the
 // node, else the mode it has by its file.
 func wanted(in *Input, n cluster.Node) *cluster.Mode {
-	if run := in.State.Run; run != nil {
-		var mode *cluster.Mode
-		for i := range run.Plan.Steps { // for each node: a thousand steps are not copied a thousand times
-			if st := &run.Plan.Steps[i]; st.Mode != "" && slices.Contains(st.Batch, n.ID) {
-				if mode = new(st.Mode); run.Done[st.ID].IsZero() {
-					break
-				}
+	run, mode := cmp.Or(in.State.Run, &record.Run{}), fileMode(in, n.ID)
+	for i := range run.Plan.Steps { // for each node: a thousand steps are not copied a thousand times
+		if st := &run.Plan.Steps[i]; st.Mode != "" && slices.Contains(st.Batch, n.ID) {
+			if mode = st.Mode; run.Done[st.ID].IsZero() {
+				break
 			}
 		}
-		if mode != nil {
-			return mode
-		}
 	}
-	if f, ok := in.Snapshot.Files[n.ID].Get(); ok && f.Mode != "" {
-		return &f.Mode
-	}
-	return nil
+	return optional(mode)
 }
 
 // registered: in /brokers/ids or in the metadata log; nil when neither is known.
 func registered(s *facts.Snapshot, n cluster.Node) *bool {
-	yes, no := true, false
-	regs, zkKnown := s.Registered.Get()
-	l, logKnown := s.Log.Get()
+	log, logKnown := s.Log.Get()
 	if n.Role == cluster.Controller {
-		if !logKnown {
-			return nil
-		}
-		if _, ok := l.Image.Controllers[n.ID]; ok {
-			return &yes
-		}
-		return &no
+		_, listed := log.Image.Controllers[n.ID]
+		return pointerIf(listed, logKnown)
 	}
-	if zkKnown && slices.ContainsFunc(regs, func(r facts.Registration) bool { return r.ID == n.ID }) {
-		return &yes
-	}
-	if b, ok := l.Image.Brokers[n.ID]; logKnown && ok && !b.Fenced {
-		return &yes
-	}
-	if zkKnown {
-		return &no
-	}
-	return nil
+	b, inLog := log.Image.Brokers[n.ID]
+	found := inLog && !b.Fenced || slices.ContainsFunc(orZero(s.Registered), func(r facts.Registration) bool { return r.ID == n.ID })
+	return pointerIf(found, found || s.Registered.Known())
 }
 
 func lag(leader facts.LeaderView, n cluster.Node) *int64 {
-	for _, list := range [][]facts.Replica{leader.Voters, leader.Observers} {
-		for _, r := range list {
-			if r.ID == n.ID {
-				behind := max(leader.HighWatermark-r.LogEndOffset, 0)
-				return &behind
-			}
-		}
+	ofNode := func(r facts.Replica) bool { return r.ID == n.ID }
+	r, ok := lists.Find(leader.Voters, ofNode)
+	if !ok {
+		r, ok = lists.Find(leader.Observers, ofNode)
 	}
-	return nil
+	return pointerIf(max(leader.HighWatermark-r.LogEndOffset, 0), ok)
 }
 
 // replicasOf counts the replicas of each broker; nil when the partitions are unknown.
@@ -132,68 +93,51 @@ func replicasOf(s *facts.Snapshot) map[int32]Replicas {
 }
 
 func soakOf(in Input) *Soak {
-	k := in.State.Soak
+	k, c := in.State.Soak, in.Clock
 	if k == nil {
 		return nil
 	}
-	out := &Soak{Phase: k.Phase, RequiredSeconds: k.Required.Seconds(), ElapsedSeconds: max(k.Elapsed, in.Clock.Elapsed).Seconds()}
-	if in.Clock.RestartedBecause != "" {
-		out.RestartedBecause, out.ResetBy = &in.Clock.RestartedBecause, in.Clock.ResetBy
-		out.ElapsedSeconds = in.Clock.Elapsed.Seconds()
+	out := &Soak{Phase: k.Phase, RequiredSeconds: k.Required.Seconds(), ElapsedSeconds: max(k.Elapsed, c.Elapsed).Seconds(),
+		RestartedBecause: optional(c.RestartedBecause), PausedBecause: optional(c.PausedBecause)}
+	if out.RestartedBecause != nil {
+		out.ResetBy, out.ElapsedSeconds = c.ResetBy, c.Elapsed.Seconds()
 	}
-	if in.Clock.PausedBecause != "" {
-		out.PausedBecause, out.PausedBy = &in.Clock.PausedBecause, in.Clock.PausedBy
+	if out.PausedBecause != nil {
+		out.PausedBy = c.PausedBy
 	}
 	return out
 }
 
 func drillOf(in Input) *Drill {
-	if len(in.State.Drills) == 0 && in.State.Soak == nil {
-		return nil
-	}
-	out := &Drill{Verdict: "pending", Runs: []facts.Drill{}}
-	failed := false
-	for _, d := range in.State.Drills {
-		out.Runs = append(out.Runs, d.Shown())
-		failed = failed || !d.Passed && !d.Baseline
-	}
-	passed := in.State.PassedDrills(in.Config.Drill.Counted(cluster.DualWrite))
-	missing := slices.ContainsFunc(in.Config.Drill.Kinds, func(k string) bool { return !slices.Contains(passed, k) })
+	runs, passed := in.State.Drills, in.State.PassedDrills(in.Config.Drill.Counted(cluster.DualWrite))
+	out := Drill{Verdict: "pending", Runs: append([]facts.Drill{}, lists.Map(runs, facts.Drill.Shown)...)}
 	switch {
-	case !missing && len(passed) > 0:
+	case len(passed) > 0 && len(lists.Without(in.Config.Drill.Kinds, passed)) == 0:
 		out.Verdict = "pass"
-	case failed:
+	case slices.ContainsFunc(runs, func(d facts.Drill) bool { return !d.Passed && !d.Baseline }):
 		out.Verdict = "fail"
 	}
-	return out
+	return pointerIf(out, len(runs) > 0 || in.State.Soak != nil)
 }
 
 // revertOf says what going back would take from what the facts show now.
 func revertOf(in Input) Revert {
+	switch {
+	case in.State.Phase == "" || !in.Seen:
+		return Revert{Why: "the phase is not known yet"}
+	case in.State.Finished: // the facts may still show a route, when the quorum cannot be read
+		return Revert{Safe: new(false), Why: "the migration is past the point of no return"}
+	}
 	var r Revert
-	if in.State.Phase == "" || !in.Seen {
-		r.Why = "the phase is not known yet"
-		return r
-	}
-	var why []string
-	unknown := false
+	var last revert.Choice
 	for _, to := range []cluster.Phase{cluster.Load, cluster.Initial} {
-		c := revert.Choose(in.Snapshot, in.Inventory, to, in.State)
-		if c.Refused == "" && len(c.Steps) > 0 {
-			r.Possible, r.Targets = true, append(r.Targets, to)
-			r.NeedsQuorum = r.NeedsQuorum || c.NeedsQuorum
-		} else {
-			why, unknown = append(why, c.Refused), c.Unknown
+		if last = revert.Choose(in.Snapshot, in.Inventory, to, in.State); last.Refused == "" && len(last.Steps) > 0 {
+			r.Possible, r.Targets, r.NeedsQuorum = true, append(r.Targets, to), r.NeedsQuorum || last.NeedsQuorum
 		}
 	}
-	if in.State.Finished || !r.Possible {
-		no := false
-		r.Possible, r.Targets, r.Safe, r.Unknown = false, nil, &no, unknown && !in.State.Finished
-		// After the end the facts may still show a route, when the quorum cannot be read.
-		if r.Why = "the migration is past the point of no return"; len(why) > 0 && !in.State.Finished {
-			r.Why = cmp.Or(why[len(why)-1], "the cluster is in ZooKeeper mode, so there is nothing to revert")
-		}
-		return r
+	if !r.Possible {
+		why := cmp.Or(last.Refused, "the cluster is in ZooKeeper mode, so there is nothing to revert")
+		return Revert{Safe: new(false), Unknown: last.Unknown, Why: why}
 	}
 	r.Safe, r.Why = safe(in)
 	return r
@@ -201,66 +145,43 @@ func revertOf(in Input) Revert {
 
 // safe reads the gate that looks for what would make a revert crash.
 func safe(in Input) (*bool, string) {
-	yes, no := true, false
-	if v, ok := in.Judgement.Verdict(gates.WayBack); ok && v.Result == gates.Fail {
-		return &no, v.Evidence
-	}
-	e := epochsOf(in)
-	switch {
-	case e == nil || e.Margin == nil:
+	v, _ := in.Judgement.Verdict(gates.WayBack)
+	switch margin := cmp.Or(epochsOf(in), &Epochs{}).Margin; {
+	case v.Result == gates.Fail:
+		return new(false), v.Evidence
+	case margin == nil:
 		return nil, "the epoch margin is not known yet"
-	case *e.Margin < 0:
-		return &yes, fmt.Sprintf("needs one extra step: the epoch margin is %d, so /controller_epoch is raised before /controller is deleted (KAFKA-20488)", *e.Margin)
+	case *margin < 0:
+		return new(true), fmt.Sprintf("needs one extra step: the epoch margin is %d, so /controller_epoch is raised before /controller is deleted (KAFKA-20488)", *margin)
 	default:
-		return &yes, fmt.Sprintf("the epoch margin is %d", *e.Margin)
+		return new(true), fmt.Sprintf("the epoch margin is %d", *margin)
 	}
 }
 
 func epochsOf(in Input) *Epochs {
-	z, ok := in.Snapshot.ZKEpoch.Get()
-	if !ok || !z.Present {
-		return nil
-	}
-	out := &Epochs{ZooKeeper: z.Value}
-	l, ok := in.Snapshot.Log.Get()
-	if !ok {
-		return out
-	}
-	k := int(l.Epoch)
-	largest := k
-	if topics, ok := in.Snapshot.ZKTopics.Get(); ok {
-		for _, t := range topics.Topics {
-			for _, p := range t.Partitions {
-				if p.HasState {
-					largest = max(largest, int(p.ControllerEpoch))
-				}
+	zk := orZero(in.Snapshot.ZKEpoch)
+	log, known := in.Snapshot.Log.Get()
+	largest := int(log.Epoch)
+	for _, t := range orZero(in.Snapshot.ZKTopics).Topics {
+		for _, p := range t.Partitions {
+			if p.HasState {
+				largest = max(largest, int(p.ControllerEpoch))
 			}
 		}
 	}
-	margin := z.Value + 1 - largest
-	out.KRaft, out.Margin = &k, &margin
-	return out
+	return pointerIf(Epochs{zk.Value, pointerIf(int(log.Epoch), known), pointerIf(zk.Value+1-largest, known)}, zk.Present)
 }
 
 // canaryOf is the running client's figures added to those of earlier runs.
 func canaryOf(in Input) *facts.Felt {
-	total := in.State.CanaryTotals()
 	c, ok := in.Snapshot.CanaryStats.Get()
-	if !ok && len(in.State.Canary) == 0 {
-		return nil
-	}
-	felt := total.Most(c.Client).Shown()
-	return &felt
+	return pointerIf(in.State.CanaryTotals().Most(c.Client).Shown(), ok || len(in.State.Canary) > 0)
 }
 
 // clientStallOf is 0 while records get through.
 func clientStallOf(in Input) *float64 {
 	c, ok := in.Snapshot.CanaryStats.Get()
-	if !ok {
-		return nil
-	}
-	waits := c.Stall.Seconds()
-	return &waits
+	return pointerIf(c.Stall.Seconds(), ok)
 }
 
 func planOf(in Input) (*Plan, *StepView) {
@@ -291,9 +212,9 @@ func planOf(in Input) (*Plan, *StepView) {
 func Planned(p plan.Plan, approval bool) *Plan {
 	out := outline(p)
 	out.Approval = approval
-	for _, st := range p.Steps {
-		out.Steps = append(out.Steps, StepView{Step: st, State: "planned", Actions: []Action{}})
-	}
+	out.Steps = append(out.Steps, lists.Map(p.Steps, func(st plan.Step) StepView {
+		return StepView{Step: st, State: "planned", Actions: []Action{}}
+	})...)
 	return out
 }
 
@@ -306,15 +227,11 @@ func outline(p plan.Plan) *Plan {
 
 func stepView(s record.State, st plan.Step) StepView {
 	v := StepView{Step: st, State: "planned", Opened: stamp(s.Run.OpenedAtOf[st.ID]), Finished: stamp(s.Run.Done[st.ID]), Actions: []Action{}}
-	switch {
-	case v.Finished != nil:
-		v.State = "done"
-	case s.Run.Open == st.ID:
-		v.State = "running"
-	}
 	if s.Run.Open != st.ID {
+		v.State = cmp.Or(textIf(v.Finished != nil, "done"), v.State)
 		return v
 	}
+	v.State = "running"
 	for _, a := range st.Actions {
 		act := s.Run.Actions[a.ID]
 		out := Action{ID: a.ID, State: "planned", Begun: stamp(act.Begun), Ended: stamp(act.Ended)}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 )
@@ -70,7 +71,7 @@ func (s Status) clientImpactOf(p *Plan) (out []SummaryItem) {
 	if slices.Sort(unavailable); len(unavailable) > 0 {
 		risks = append(risks, caution("Unavailable while their broker restarts: %s.", humanize.List(slices.Compact(unavailable), namedAtOnce)))
 	}
-	if out = distinct(slices.Concat(usual, risks)); len(out) == 0 {
+	if out = lists.Distinct(slices.Concat(usual, risks)); len(out) == 0 {
 		return []SummaryItem{statement("No effect is expected.")}
 	}
 	return out
@@ -82,12 +83,4 @@ func (s Status) longestWaitSoFar() string {
 		return ""
 	}
 	return fmt.Sprintf("; the longest produce wait so far was %.1f s", s.Canary.LongestStallMS/1000)
-}
-
-func distinct(items []SummaryItem) []SummaryItem {
-	seen := map[SummaryItem]bool{}
-	return slices.DeleteFunc(items, func(item SummaryItem) bool {
-		defer func() { seen[item] = true }()
-		return seen[item]
-	})
 }

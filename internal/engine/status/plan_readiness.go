@@ -8,28 +8,22 @@ import (
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
-	"migrator/internal/kafka/traffic"
+	"migrator/internal/base/lists"
+	"migrator/internal/phases/diffgroup"
 	"migrator/internal/phases/plan"
 )
 
 // warningsAbout lists what is wrong or merely accepted in the cluster, and then the plan's own warnings.
-func (s Status) warningsAbout(p *Plan, now time.Time) (out []SummaryItem) {
+func (s Status) warningsAbout(p *Plan, now time.Time) []SummaryItem {
 	var texts []string
 	if !p.Running {
 		texts = s.concerns(p, now)
 	}
-	for _, g := range p.DiffGroups().Groups {
-		if g.Outlier() {
-			texts = append(texts, fmt.Sprintf("Review the diff of %s %s, which differs from that of most nodes.", p.RoleOf(g.First.Node), humanize.Numbers(g.Nodes)))
-		}
+	for _, g := range lists.Filter(p.DiffGroups().Groups, func(g *diffgroup.Group) bool { return g.Outlier() }) {
+		texts = append(texts, fmt.Sprintf("Review the diff of %s %s, which differs from that of most nodes.", p.RoleOf(g.First.Node), humanize.Numbers(g.Nodes)))
 	}
-	for _, step := range p.Steps {
-		texts = append(texts, step.Warnings...)
-	}
-	for _, text := range texts {
-		out = append(out, caution("%s", text))
-	}
-	return distinct(out)
+	texts = append(texts, lists.FlatMap(p.Steps, func(step StepView) []string { return step.Warnings })...)
+	return lists.Map(lists.Distinct(texts), func(text string) SummaryItem { return caution("%s", text) })
 }
 
 func (s Status) concerns(p *Plan, now time.Time) (out []string) {
@@ -43,24 +37,13 @@ func (s Status) concerns(p *Plan, now time.Time) (out []string) {
 	if awaitsApproval && s.Pause != nil {
 		out = append(out, "Paused by "+operator(s.Pause.By)+". The approval ends that pause.")
 	}
-	for _, problem := range s.Problems {
-		out = append(out, problem.Headline+" "+humanize.Sentence(problem.Cause))
-	}
-	for _, r := range s.Remedies {
-		out = append(out, "Action: "+Instruction(r.Action, r.Command))
-	}
-	for _, o := range s.Overrides {
-		out = append(out, o.String())
-	}
-	reminders, incidents := s.Unresolved, []string(nil)
+	// Before a plan that can be reverted, a reminder and an incident that is over can wait.
+	problems := lists.Filter(s.Problems, func(problem Problem) bool { return p.Final() || !problem.Reminder })
+	out = slices.Concat(out, lists.Map(problems, Problem.String),
+		lists.Map(s.Remedies, func(r Remedy) string { return "Action: " + Instruction(r.Action, r.Command) }),
+		lists.Map(s.Overrides, Override.String))
 	if p.Final() {
-		reminders, incidents = s.Reminders, s.RecentIncidents(now)
-	}
-	for _, reminder := range reminders {
-		out = append(out, humanize.Sentence(reminder))
-	}
-	for _, incident := range incidents {
-		out = append(out, "Recent incident: "+incident)
+		return append(out, lists.Map(s.RecentIncidents(now), func(incident string) string { return "Recent incident: " + incident })...)
 	}
 	return out
 }
@@ -89,11 +72,11 @@ func (s Status) readinessFor(p *Plan) SummaryRow {
 	if d := s.Drill; d != nil && d.Verdict == "pass" && len(p.stepsOf(plan.DrillStep)) == 0 {
 		add(true, "Failovers took at most %.1f s.", d.slowest().Seconds())
 	}
-	if a := s.Applications; a != nil && a.Unknown == "" && a.Groups+a.Topics > 0 {
-		stopped := traffic.Count(a.Unresolved(), traffic.Group) + traffic.Count(a.Unresolved(), traffic.Topic)
-		add(stopped == 0, "%d of %d applications work.", a.Groups+a.Topics-stopped, a.Groups+a.Topics)
+	if a := s.Applications; a != nil && (a.Groups+a.Topics > 0 || a.Unknown+a.Unwatched() != "") {
+		value, note := a.Describe()
+		add(a.Working(), "Working applications: %s.", lists.Join(", ", value, note))
 	}
-	if len(s.Problems)+len(s.Unresolved) > 0 {
+	if len(s.Faults()) > 0 {
 		add(false, "The cluster has a fault: see the warnings.")
 	}
 	if slices.ContainsFunc(row.Items, func(item SummaryItem) bool { return item.Tone != "pass" }) {
@@ -104,16 +87,8 @@ func (s Status) readinessFor(p *Plan) SummaryRow {
 
 // CountGates counts the gates that the next plan requires. An overridden gate does not pass.
 func (s Status) CountGates() (passing, required int) {
-	for _, g := range s.Gates {
-		passes := g.Verdict == "pass" && !g.Accepted
-		if passes {
-			passing++
-		}
-		if passes || !g.Later {
-			required++
-		}
-	}
-	return passing, required
+	passes := func(g Gate) bool { return g.Verdict == "pass" && !g.Accepted }
+	return lists.Count(s.Gates, passes), lists.Count(s.Gates, func(g Gate) bool { return passes(g) || !g.Later })
 }
 
 // slowest is the longest time without metadata writes in a drill.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
@@ -45,12 +46,8 @@ func caution(format string, args ...any) SummaryItem {
 
 // Summarize adds the summary to a plan for this cluster.
 func (s Status) Summarize(p *Plan, now time.Time) {
-	p.Controllers = nil
-	for _, n := range s.Nodes {
-		if n.Role == cluster.Controller {
-			p.Controllers = append(p.Controllers, n.ID)
-		}
-	}
+	controllers := lists.Filter(s.Nodes, func(n Node) bool { return n.Role == cluster.Controller })
+	p.Controllers = lists.Map(controllers, func(n Node) int32 { return n.ID })
 	rows := []SummaryRow{
 		{WarningsRow, "Warnings", s.warningsAbout(p, now)},
 		{"effect", "What happens", p.effects()},
@@ -72,7 +69,7 @@ func (p *Plan) title() string {
 }
 
 func (p *Plan) stepsOf(kind plan.StepKind) []StepView {
-	return slices.DeleteFunc(slices.Clone(p.Steps), func(s StepView) bool { return s.Kind != kind })
+	return lists.Filter(p.Steps, func(s StepView) bool { return s.Kind == kind })
 }
 
 // waitsFor names what the steps without an estimate wait for.
@@ -89,11 +86,8 @@ func (s Status) durationOf(p *Plan, now time.Time) []SummaryItem {
 	if rolls := p.stepsOf(plan.Roll); len(rolls) > 0 {
 		text += ", at " + humanize.Span(Seconds(*cmp.Or(rolls[len(rolls)-1].Expected, new(0.0)))) + " for each restart"
 	}
-	var waits []string
-	for _, kind := range p.Waits {
-		waits = append(waits, waitsFor[kind])
-	}
-	if waits = slices.DeleteFunc(slices.Compact(waits), func(w string) bool { return w == "" }); len(p.Waits) > 0 {
+	if len(p.Waits) > 0 {
+		waits := lists.Distinct(lists.Map(p.Waits, func(kind plan.StepKind) string { return waitsFor[kind] }))
 		return []SummaryItem{statement("%s, plus the wait for %s.", text, cmp.Or(strings.Join(waits, " and "), "the cluster"))}
 	}
 	out := []SummaryItem{statement("%s.", text)}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 )
@@ -56,15 +57,6 @@ func awaitsCanary(in *Input, v gates.Judged) bool {
 // withPlannedDowntime adds the announced client impact to the progress of a restart.
 func withPlannedDowntime(in *Input, progress string) string {
 	count := len(plannedDowntime(in))
-	if count == 0 {
-		return progress
-	}
-	text := "planned downtime for " + humanize.Count(count, "partition", "partitions")
-	if len(in.Inventory.Brokers) == 1 {
-		text = "planned downtime for all clients, because this is the only broker"
-	}
-	if progress == "" {
-		return text
-	}
-	return progress + "; " + text
+	affected := humanize.Plural(len(in.Inventory.Brokers), "all clients, because this is the only broker", humanize.Count(count, "partition", "partitions"))
+	return lists.Join("; ", progress, textIf(count > 0, "planned downtime for "+affected))
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/base/cmdline"
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
@@ -18,36 +18,44 @@ import (
 )
 
 // Problem is one thing that is wrong and that the current step does not do on purpose.
-// Every surface formats the same ranked list of them.
+// Alerts, incidents, the banner and the readiness of a plan are views of one ranked list of them.
 type Problem struct {
 	ID ConditionID `json:"id"`
 	// Severity is none until the problem, or one that it explains, has become a condition.
-	Severity Severity      `json:"severity"`
-	Nodes    []int32       `json:"nodes"`
-	Since    time.Time     `json:"since,omitzero"`
-	Headline string        `json:"headline"`
-	Cause    string        `json:"cause"`
-	Action   string        `json:"action"`
-	Command  *Act          `json:"command"`
-	Manual   string        `json:"manual,omitempty"` // the section with its remedy, relative to docs/
-	Diff     []string      `json:"diff,omitempty"`   // redacted lines of a file that was changed
-	Gates    []string      `json:"gates,omitempty"`
-	Hides    []string      `json:"hides,omitempty"` // gates that are unknown for this reason
+	Severity Severity  `json:"severity"`
+	Harm     string    `json:"harm,omitempty"` // the worst for clients, including that of its effects
+	Nodes    []int32   `json:"nodes"`
+	Since    time.Time `json:"since,omitzero"` // zero if migrator has not observed its start
+	Headline string    `json:"headline"`
+	Cause    string    `json:"cause"`
+	Action   string    `json:"action"`
+	Command  *Act      `json:"command"`
+	Manual   string    `json:"manual,omitempty"` // the section with its remedy, relative to docs/
+	Diff     []string  `json:"diff,omitempty"`   // redacted lines of a file that was changed
+	Gates    []string  `json:"gates,omitempty"`
+	Hides    []string  `json:"hides,omitempty"` // gates that are unknown for this reason
+	// Explains names the kinds that follow from it. Effects are those problems.
 	Explains []ConditionID `json:"explains,omitempty"`
-	// Recovering: it is no longer observed, but has not been gone for long enough to be resolved.
-	Recovering bool `json:"recovering,omitempty"`
-	// Transient: it is expected to end without an operator.
-	Transient bool `json:"transient,omitempty"`
+	Effects  []Problem     `json:"effects,omitempty"`
+
+	Raised     bool `json:"raised,omitempty"`     // it has itself become a condition
+	Recovering bool `json:"recovering,omitempty"` // its recovery was observed, but has not lasted long enough
+	Transient  bool `json:"transient,omitempty"`  // it is expected to end without an operator
+	Accepted   bool `json:"accepted,omitempty"`   // by an operator, so it holds nothing and does not alert
+	Reminder   bool `json:"reminder,omitempty"`   // it is not urgent, and its headline includes the remedy
 
 	Extent        int `json:"-"` // how many nodes, partitions or entities it affects
+	kind          *kind
 	rank          rank
 	causeID       string // set if it holds the migration; see Story.CauseID
 	needsOperator bool   // waiting does not end it
-	harm          gates.Harm
-	quotes        bool // see detector
+	traits        traits // in addition to those of its kind
+	holdsNothing  bool   // a running plan continues
+	harm, ownHarm gates.Harm
+	revert        obstacle
 	ofEdits       bool // its nodes have edited files, and may be healthy
 
-	// A detector sets Action and Command to the first action, and then to the later ones. detect
+	// A kind sets Action and Command to the first action, and then to the later ones. detect
 	// lists them all in remedies, and joins their text in Action.
 	then, remedies []Remedy
 	revives        []int32 // see Remedy
@@ -67,42 +75,58 @@ const (
 	background                 // only listed
 )
 
-// detect runs every detector and ranks the results.
-func detect(in *Input) []Problem {
-	var found []Problem
-	for i, d := range detectors() {
-		if d.check != nil {
-			found = append(found, d.check(in, found)...)
-		} else if p, ok := in.Monitor.track(i).problem(in, d); ok {
-			p.quotes = d.quotes
-			found = append(found, p)
-		}
-	}
-	for i := range found {
-		p := &found[i]
-		if cause := withKafkasError(in, *p); cause != p.Cause {
-			if p.Cause = cause; !p.Transient && (p.disrupts || p.ID == NodeDown) { // the next start would meet the same error
-				p.Action = "If the quoted error has a lasting cause, such as a permission or a disk, fix that first. " + p.Action
+var harmNames = [...]string{gates.NoController: "no-controller", gates.WritesStall: "writes-stall", gates.WritesFail: "writes-fail",
+	gates.ReadsFail: "reads-fail", gates.DataLoss: "data-loss"}
+
+// Quiet reports a problem that is listed, but asks for nothing now.
+func (p Problem) Quiet() bool { return p.Accepted || p.Reminder }
+
+// detect runs every kind, and ranks the results.
+func detect(in *Input) (found, quiet []Problem) {
+	for i := range kinds {
+		k := &kinds[i]
+		for _, p := range in.Monitor.track(i, k).problems(in, found) {
+			if p.ID, p.kind = cmp.Or(p.ID, k.id), k; p.Quiet() {
+				quiet = append(quiet, p.completed(in))
+			} else {
+				found = append(found, p)
 			}
 		}
-		*p = p.offeringRestoration(in)
-		p.Severity, p.Nodes = cmp.Or(p.Severity, SeverityNone), sampleIDs(p.Nodes)
-		// There is room for an error that ends with its remedy, and for the place that it names.
-		p.Cause = sanitize.Brief(p.Cause, sanitize.MaxCauseBytes+sanitize.MaxLineBytes)
-		p.remedies = append([]Remedy{p.remedy()}, p.then...)
-		for j := range p.remedies {
-			p.remedies[j].Problem = p.ID
-		}
-		p.Action, p.harm, p.Manual = joinActions(p.remedies), harmOf(in, *p), sectionOf(in, *p)
-		if p.ID == SafetyAlarm && in.State.Blocked != nil && !p.Recovering && independentOfBlock(in, *p) {
-			p.rank = halting // it would have blocked the plan too
-		}
-		if p.Since.IsZero() {
-			p.Since = failingSince(in, p.Gates)
-		}
 	}
+	found = lists.Map(found, func(p Problem) Problem { return p.withKafkasError(in).offeringRestoration(in).completed(in) })
 	slices.SortStableFunc(found, func(a, b Problem) int { return cmp.Compare(a.rank, b.rank) })
-	return found
+	return found, quiet
+}
+
+// completed adds what follows from the problem's kind and gates.
+func (p Problem) completed(in *Input) Problem {
+	p.Severity, p.Nodes = cmp.Or(p.Severity, SeverityNone), sampleIDs(p.Nodes)
+	// There is room for an error that ends with its remedy, and for the place that it names.
+	p.Cause = sanitize.Brief(p.Cause, sanitize.MaxCauseBytes+sanitize.MaxLineBytes)
+	p.remedies = lists.Map(append([]Remedy{p.remedy()}, p.then...), func(r Remedy) Remedy {
+		r.Problem = p.ID
+		return r
+	})
+	p.Action, p.Since = joinActions(p.remedies), cmp.Or(p.Since, failingSince(in, p.Gates))
+	p.Manual = cmp.Or(p.Manual, p.kind.manual, gateSection(string(p.ID)), outagesSection)
+	p.revert, p.traits = cmp.Or(p.revert, p.kind.revert), p.traits|p.kind.traits
+	p.ownHarm = max(p.harm, p.kind.harm)
+	p.harm = p.ownHarm
+	for _, profile := range p.failingProfiles(in) {
+		p.harm = max(p.harm, profile.Harm)
+	}
+	if p.rank > urgent && !p.Accepted {
+		p.harm, p.ownHarm = gates.NoHarm, gates.NoHarm
+	}
+	if current(SafetyAlarm)(p) && in.State.Blocked != nil && independentOfBlock(in, p) {
+		p.rank = halting // it would have blocked the plan too
+	}
+	return p
+}
+
+func gateSection(name string) string {
+	_, isGate := gates.Describe(name)
+	return textIf(isGate, "reference/gates.md#"+name)
 }
 
 // Outages are the problems that one snapshot proves, for a caller without a journal.
@@ -113,111 +137,33 @@ func Outages(m config.Migration, phase cluster.Phase, s facts.Snapshot) []Proble
 	}
 	in.Snapshot, in.Course.Adoption = s, phases.AdoptionOf(m, in.State, s, nil)
 	in.prepare()
-	return slices.DeleteFunc(fold(&in, detect(&in)), func(p Problem) bool { return p.rank > urgent })
-}
-
-// fold omits the problems that a higher-ranked problem explains. It keeps an outage, which
-// describes the impact on clients. The result begins with the worst harm.
-func fold(in *Input, ranked []Problem) []Problem {
-	out := []Problem{}
-	for _, p := range ranked {
-		i := slices.IndexFunc(out, func(cause Problem) bool { return explains(in, cause, p) })
-		if i < 0 {
-			out = append(out, p)
-			continue
-		}
-		cause := &out[i]
-		restated := slices.Contains(cause.Explains, p.ID)
-		if !restated {
-			cause.Explains = append(slices.Clip(cause.Explains), p.ID)
-		}
-		if cause.Recovering || !p.Recovering {
-			cause.Severity = cause.Severity.or(p.Severity)
-		}
-		cause.harm = max(cause.harm, p.harm)
-		cause.Gates = slices.Concat(cause.Gates, lists.Without(p.Gates, cause.Gates))
-		if p.rank == outage && p.ID != SafetyAlarm && !restated {
-			out = append(out, p)
-		}
-	}
-	slices.SortStableFunc(out, func(a, b Problem) int { return cmp.Compare(b.harm, a.harm) })
-	return out
-}
-
-// explains reports whether effect, which ranks lower, follows from cause.
-func explains(in *Input, cause, effect Problem) bool {
-	sameNodes := len(effect.Nodes) > 0 && len(lists.Without(awaitedNodes(in, effect), cause.Nodes)) == 0
-	sameGate := len(lists.Without(effect.Gates, cause.Gates)) < len(effect.Gates)
-	affectsRunningNodes := effect.harm > gates.NoHarm || effect.ID == NodeDown || effect.ID == lagging
-	switch {
-	case slices.Contains(cause.Explains, effect.ID):
-		return true
-	case effect.Recovering:
-		sameDivergence := effect.ID == MetadataDiverged && slices.Contains(cause.Gates, gates.Parity)
-		overshadowed := cause.rank == outage || effect.rank == background
-		return cause.Recovering || overshadowed || sameDivergence
-	case cause.ofEdits && affectsRunningNodes:
-		return false // an edit takes effect only at the next start
-	case cause.ID == StepBlocked && effect.rank == outage:
-		return !independentOfBlock(in, effect)
-	case (effect.ID == PartitionsOffline || effect.ID == UnderMinISR) && stopsController(in, cause):
-		return !slices.ContainsFunc(in.Inventory.Brokers, func(n cluster.Node) bool { return watched(in, n) && silent(in, n.ID) })
-	}
-	switch effect.ID {
-	case StepSlow, SoakStalled, soakReset:
-		return cause.rank < background
-	case NodeDown:
-		return sameNodes
-	case PartitionsOffline, UnderMinISR:
-		return sameNodes || cause.ID == BrokersUnavailable
-	case lagging:
-		return sameNodes || cause.ID == BrokersUnavailable || sameGate
-	case CanaryCannotWrite:
-		return cause.harm > gates.NoHarm && cause.harm < gates.DataLoss || cause.ID == BrokersUnavailable
-	case StepBlocked:
-		if !sameNodes || effect.ofEdits {
-			return false
-		}
-		exitIsPartOfOutage := cause.ID == BrokersUnavailable && len(in.State.Blocked.Exited) == 1
-		return gates.ProfileOf(in.State.Blocked.Gate).Has(gates.FailsWithNode) || exitIsPartOfOutage
-	case DualWriteStopped:
-		return cause.ID == QuorumUnavailable || cause.ID == ZooKeeperUnavailable
-	case zooKeeperDegraded:
-		return cause.ID == ZooKeeperUnavailable || sameGate
-	default:
-		blinded := effect.ID == Unobserved && (cause.rank == outage || cause.causeID != "" && cause.ID != FileEdited)
-		related := sameGate || cause.Recovering || blinded
-		return effect.rank == holding && related
-	}
-}
-
-// awaitedNodes are those whose repair ends a problem. An offline partition names all its replicas,
-// although it waits only for those that are down.
-func awaitedNodes(in *Input, p Problem) []int32 {
-	if p.ID == PartitionsOffline {
-		if down := unreachable(in, in.Inventory.Brokers); len(down) > 0 {
-			return down
-		}
-	}
-	return p.Nodes
+	found, _ := detect(&in)
+	return slices.DeleteFunc(fold(&in, found, nil), func(p Problem) bool { return p.rank > urgent })
 }
 
 func sampleIDs(ids []int32) []int32 { return append([]int32{}, ids...) }
 
 // Lead is the problem that the story states.
 func (s Status) Lead() (Problem, bool) {
-	if s.Story.Problem == "" || len(s.Problems) == 0 {
-		return Problem{}, false
-	}
-	return s.Problems[0], true
+	return lists.Find(s.Problems, func(p Problem) bool { return p.ID == s.Story.Problem })
 }
 
-// OtherProblems are those that the story does not state.
+// OtherProblems are those that the story does not state, without the reminders.
 func (s Status) OtherProblems() []Problem {
-	if _, stated := s.Lead(); stated {
-		return s.Problems[1:]
-	}
-	return s.Problems
+	lead := slices.IndexFunc(s.Problems, func(p Problem) bool { return p.ID == s.Story.Problem })
+	others := slices.Concat(s.Problems[:max(lead, 0)], s.Problems[lead+1:])
+	return slices.DeleteFunc(others, func(p Problem) bool { return p.Reminder })
+}
+
+// OpenProblems are those that no operator has accepted, without the reminders.
+func (s Status) OpenProblems() []Problem {
+	return slices.DeleteFunc(slices.Clone(s.Problems), Problem.Quiet)
+}
+
+// Reminders are the texts of what needs an operator, but is not urgent. Without IDs, they are those of all kinds.
+func (s Status) Reminders(ids ...ConditionID) []string {
+	wanted := func(p Problem) bool { return p.Reminder && (len(ids) == 0 || slices.Contains(ids, p.ID)) }
+	return lists.Map(lists.Filter(s.Problems, wanted), func(p Problem) string { return p.Headline })
 }
 
 // running sets the command of an action that quotes it in place of %s.
@@ -226,26 +172,45 @@ func (p Problem) running(action string, command *Act) Problem {
 	return p
 }
 
-func logsAct(in *Input, id int32) *Act {
-	return act("log", "Log", cmdline.For(in.Name, "migrator node logs --node %v", id))
+// failingProfiles describes those of the problem's gates that fail.
+func (p Problem) failingProfiles(in *Input) []gates.Profile {
+	return lists.Map(lists.Filter(p.Gates, func(name string) bool { return failing(in, name) }), gates.ProfileOf)
 }
 
-func quorumAct(in *Input) *Act {
-	return act("quorum", "Check the quorum", cmdline.For(in.Name, "migrator quorum status"))
+// fails reports whether the problem is about a failing gate with one of the traits.
+func (p Problem) fails(in *Input, t gates.Traits) bool {
+	return slices.ContainsFunc(p.failingProfiles(in), func(profile gates.Profile) bool { return profile.Has(t) })
 }
 
-func compareAct(in *Input) *Act {
-	return act("compare", "Compare", cmdline.For(in.Name, "migrator migration compare"))
+// anyGate reports whether one of the gates has one of the traits.
+func anyGate(names []string, t gates.Traits) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return gates.ProfileOf(name).Has(t) })
 }
 
-func gatesAct(in *Input) *Act {
-	return act("gates", "Show the gates", cmdline.For(in.Name, "migrator status --all"))
+// Has reports whether a problem of one of the kinds is neither over nor accepted.
+func (s Status) Has(ids ...ConditionID) bool {
+	return slices.ContainsFunc(s.OpenProblems(), current(ids...))
 }
 
-func retryAct(in *Input) *Act { return act("retry", "Retry", cmdline.For(in.Name, "migrator retry")) }
+// current matches the problems of some kinds, unless they are recovering.
+func current(ids ...ConditionID) func(Problem) bool {
+	return func(p Problem) bool { return slices.Contains(ids, p.ID) && !p.Recovering }
+}
 
-func revertAct(in *Input, to cluster.Phase) *Act {
-	a := act("revert", "Review the revert", cmdline.For(in.Name, "migrator revert --to %v", to))
-	a.To = to
-	return a
+// lasts reports a problem that does not end by itself.
+func (p Problem) lasts() bool { return !p.Transient && !p.Recovering }
+
+// Title is the headline, with the fact that an operator has accepted the problem.
+func (p Problem) Title() string {
+	return textIf(p.Accepted, "Accepted: ") + p.Headline
+}
+
+// String is the title with the cause.
+func (p Problem) String() string {
+	return lists.Join(" ", humanize.Sentence(p.Title()), humanize.Sentence(p.Cause))
+}
+
+// Faults are the problems without the reminders.
+func (s Status) Faults() []Problem {
+	return lists.Filter(s.Problems, func(p Problem) bool { return !p.Reminder })
 }

@@ -22,13 +22,15 @@ const (
 )
 
 // withKafkasError puts the first new error before migrator's own explanation of a problem.
-func withKafkasError(in *Input, p Problem) string {
+func (p Problem) withKafkasError(in *Input) Problem {
 	step, open := in.State.OpenStep()
-	_, isGate := gates.Describe(string(p.ID))
-	failedStep := open && (p.ID == StepBlocked && in.State.Blocked.Step != "" || p.ID == StepSlow || isGate && slices.Contains(step.Done, string(p.ID)))
+	ofStep := p.ID == StepBlocked && in.block().Step != "" || p.ID == StepSlow
+	failedStep := open && ofStep || slices.Contains(step.Done, string(p.ID))
 	ofCanary := p.ID == CanaryCannotWrite || p.fails(in, gates.QuotesCanary)
-	if p.Recovering || !p.quotes && !failedStep && !ofCanary && !p.fails(in, gates.QuotesLog) {
-		return p.Cause
+	logged := (p.traits | p.kind.traits).has(quotesLog) || p.fails(in, gates.QuotesLog)
+	hasQuotes := logged || failedStep || ofCanary
+	if p.Recovering || !hasQuotes {
+		return p
 	}
 	since := cmp.Or(p.Since, failingSince(in, p.Gates), in.Now).Add(-errorLead)
 	nodes := p.Nodes
@@ -49,9 +51,13 @@ func withKafkasError(in *Input, p Problem) string {
 		}
 	}
 	if len(quotes) == 0 {
-		return p.Cause
+		return p
 	}
-	return humanize.Sentences(strings.Join(quotes, "; "), humanize.Capitalize(p.Cause))
+	p.Cause = humanize.Sentences(strings.Join(quotes, "; "), humanize.Capitalize(p.Cause))
+	if !p.Transient && (p.disrupts || p.ID == NodeDown) { // the next start would meet the same error
+		p.Action = "If the quoted error has a lasting cause, such as a permission or a disk, fix that first. " + p.Action
+	}
+	return p
 }
 
 type nodeError struct {

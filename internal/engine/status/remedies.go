@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,7 +25,7 @@ type Remedy struct {
 
 // remedy is the problem's first action.
 func (p Problem) remedy() Remedy {
-	disruptive := p.Command != nil && slices.Contains([]string{plan.NodeRestart, plan.NodeRestore, "node-accept", "accept", "revert", "retry"}, p.Command.Verb)
+	disruptive := p.Command.is(plan.NodeRestart, plan.NodeRestore, "node-accept", "accept", "revert", "retry")
 	return Remedy{p.ID, p.Action, p.Command, p.revives, p.disrupts || disruptive}
 }
 
@@ -82,7 +83,7 @@ func remediesOf(in *Input, problems []Problem) []Remedy {
 			}
 		}
 	}
-	needed := slices.ContainsFunc(problems, func(p Problem) bool { return !p.Transient && !p.Recovering })
+	needed := slices.ContainsFunc(problems, Problem.lasts)
 	for i, p := range problems {
 		if !p.Transient || !needed && len(out) == 0 { // "no action is needed" would contradict the others
 			visit(i)
@@ -120,14 +121,7 @@ func (p Problem) precedes(in *Input, r Remedy) bool {
 }
 
 func (p Problem) forbidsStops(in *Input) bool {
-	switch p.ID {
-	case QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR, CanaryCannotWrite, NodeDown, diskEmpty, MetadataSync, MetadataMigration, BrokerCutOff:
-		return true
-	case MetadataDiverged: // a failover would discard them
-		return len(in.Monitor.resync.Direct) > 0
-	default:
-		return p.fails(in, gates.ForbidsStops)
-	}
+	return p.traits.has(forbidsStops) || p.fails(in, gates.ForbidsStops)
 }
 
 func (p Problem) forbidsStart(in *Input, id int32) bool {
@@ -137,7 +131,8 @@ func (p Problem) forbidsStart(in *Input, id int32) bool {
 	case QuorumUnavailable:
 		return mode != cluster.ZK && !slices.Contains(p.Nodes, id)
 	default:
-		return p.ofEdits && dangerouslyEdited(in, id) || anyController(in, []int32{id}) && p.fails(in, gates.ForbidsControllerStarts)
+		edited := p.ofEdits && in.dangerouslyEdited(id)
+		return edited || anyController(in, []int32{id}) && p.fails(in, gates.ForbidsControllerStarts)
 	}
 }
 
@@ -147,9 +142,9 @@ func (s Status) Actions() []Remedy {
 	switch {
 	case own.Action == nothing, own.Action == "", own.Problem != "" && len(s.Remedies) > 0:
 		return s.Remedies
-	case !slices.ContainsFunc(s.Problems, func(p Problem) bool { return !p.Transient }):
+	case !slices.ContainsFunc(s.OpenProblems(), func(p Problem) bool { return !p.Transient }):
 		return []Remedy{own}
-	case s.Story.State == StoryPaused, own.Command != nil && own.Command.Verb == "revert" && s.Revert.Discouraged():
+	case s.Story.State == StoryPaused, own.Command.is("revert") && s.Revert.Discouraged():
 		return append(slices.Clip(s.Remedies), own)
 	default:
 		return append([]Remedy{own}, s.Remedies...)
@@ -158,19 +153,11 @@ func (s Status) Actions() []Remedy {
 
 // Commands returns the commands of the actions, in order.
 func (s Status) Commands() []Act {
-	var out []Act
-	add := func(a *Act) {
-		if a != nil && !slices.Contains(out, *a) {
-			out = append(out, *a)
-		}
-	}
-	for _, r := range s.Actions() {
-		add(r.Command)
-	}
+	all := lists.Map(s.Actions(), func(r Remedy) *Act { return r.Command })
 	if s.Story.ToDo != nothing && !s.Story.DiscouragesApproval() {
-		add(s.Story.Act) // the retry that follows the repair
+		all = append(all, s.Story.Act) // the retry that follows the repair
 	}
-	return out
+	return lists.Distinct(lists.Map(all, func(a *Act) Act { return *cmp.Or(a, &Act{}) }))
 }
 
 // Instructions puts a list of at least one action on one line, with its first command.

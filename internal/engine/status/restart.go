@@ -78,7 +78,7 @@ func staleQuotas(in *Input, _ []Problem) []Problem {
 	if len(quotas) == 0 || in.State.Restarting() || in.State.Finalizing() || in.reverts() {
 		return nil
 	}
-	p := Problem{ID: quotaStale, Headline: "Kafka has not removed a quota from ZooKeeper.", Gates: gates.StaleQuota.Gates(), rank: urgent,
+	p := Problem{Headline: "Kafka has not removed a quota from ZooKeeper.", Gates: gates.StaleQuota.Gates(), rank: urgent,
 		Cause: humanize.Sentences("Kafka 3.9 fails to write the removal of the last quota of a client ID or IP address: "+humanize.Sample([]string{truncateReason(quotas[0])}, len(quotas)),
 			"Only brokers in a ZooKeeper mode still enforce it, and a revert is safe.")}
 	p, offered := p.offeringResync(in)
@@ -93,10 +93,7 @@ func staleQuotas(in *Input, _ []Problem) []Problem {
 	return []Problem{p}
 }
 
-func findDiscarded(in *Input) ([]subject, bool) {
-	writing, known := dualWriting(in)
-	return clusterIf(writing && len(in.Monitor.discarded) > 0), known
-}
+func findDiscarded(in *Input) reading { return when(len(in.Monitor.discarded) > 0).duringDualWrite(in) }
 
 func describeDiscarded(in *Input, _ []subject) Problem {
 	return Problem{rank: urgent, Headline: "A controller failover has discarded a change that only ZooKeeper had.",

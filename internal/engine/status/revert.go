@@ -1,8 +1,10 @@
 package status
 
 import (
+	"cmp"
 	"slices"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -105,16 +107,10 @@ func revertProgress(in *Input) string {
 
 // obstructed reports whether the state of the cluster makes the revert unsafe or puts it on hold.
 func (r Revert) obstructed(in *Input, problems []Problem) (Revert, bool) {
-	for _, p := range problems {
-		availability, note := r.obstacle(in, p)
-		if availability == "" || p.Recovering {
-			continue
-		}
-		r.Why, r.Problem = note, p.ID
-		if availability == RevertUnsafe {
-			r.Safe = new(false)
-		}
-		return r.with(availability, note), true
+	if p, ok := lists.Find(problems, func(p Problem) bool { return r.obstacle(in, p) != obstacle{} }); ok {
+		o := r.obstacle(in, p)
+		r.Why, r.Problem, r.Safe = o.note, p.ID, cmp.Or(pointerIf(false, o.availability == RevertUnsafe), r.Safe)
+		return r.with(o.availability, o.note), true
 	}
 	if inheritsDivergence(in) {
 		r.Safe = new(false)
@@ -123,8 +119,7 @@ func (r Revert) obstructed(in *Input, problems []Problem) (Revert, bool) {
 	step, stepping := activeStep(in)
 	stopsAController := stepping && (step.Kind == plan.DrillStep || anyController(in, step.Batch))
 	plannedElection := stopsAController && !slices.ContainsFunc(problems, Problem.mayHoldRevert)
-	leaderless := len(in.Snapshot.Quorum) > 0 && !in.leader.Known()
-	if r.needsQuorum(in) && leaderless && !plannedElection {
+	if r.needsQuorum(in) && leaderless(in) && !plannedElection {
 		return r.with(RevertOnHold, "it needs an active controller, and migrator sees none at the moment"), true
 	}
 	return r, false
@@ -179,26 +174,22 @@ func whyRouteUnknown(in *Input) string {
 	return "migrator must first read ZooKeeper and every node again"
 }
 
-func (r Revert) obstacle(in *Input, p Problem) (Availability, string) {
-	switch {
-	case p.ID == quotaStale:
-		return "", ""
-	case p.ID == MigrationBroken || p.ID == gates.OneDriver:
-		return RevertOnHold, "this service cannot change the cluster"
-	case p.ID == ZooKeeperUnavailable:
-		return RevertOnHold, "restore ZooKeeper first"
-	case p.ID == QuorumUnavailable && r.needsQuorum(in):
-		return RevertOnHold, "restore the controller quorum first"
-	case p.ID == MetadataDiverged && len(in.Monitor.resync.Direct) > 0:
-		return RevertUnsafe, "ZooKeeper has changes that the metadata log lacks"
-	case p.ID == DualWriteStopped, p.ID == MetadataDiverged, slices.Contains(p.Gates, gates.Parity) && diverged(in):
-		return RevertUnsafe, "ZooKeeper is missing metadata changes"
-	case r.needsQuorum(in) && slices.Contains(p.Gates, gates.DualWrite) && failing(in, gates.DualWrite):
-		return RevertOnHold, "it cannot finish until dual write works again"
-	case r.needsQuorum(in) && slices.Contains(p.Gates, gates.NoControllerFault):
-		return RevertOnHold, "fix the controllers first"
+func (r Revert) obstacle(in *Input, p Problem) obstacle {
+	switch needsQuorum := r.needsQuorum(in); {
+	case p.Recovering, p.traits.has(repairedByRevert), p.revert.ofQuorum && !needsQuorum:
+		return obstacle{}
+	case p.revert != obstacle{}:
+		return p.revert
+	case slices.Contains(p.Gates, gates.Parity) && diverged(in):
+		return missingChanges
+	case !needsQuorum:
+		return obstacle{}
+	case slices.Contains(p.Gates, gates.DualWrite) && failing(in, gates.DualWrite):
+		return obstacle{availability: RevertOnHold, note: "it cannot finish until dual write works again"}
+	case slices.Contains(p.Gates, gates.NoControllerFault):
+		return obstacle{availability: RevertOnHold, note: "fix the controllers first"}
 	default:
-		return "", ""
+		return obstacle{}
 	}
 }
 
@@ -208,9 +199,6 @@ func (r Revert) needsQuorum(in *Input) bool {
 
 // mayHoldRevert is false for a problem that is over, and for one whose remedy is the revert.
 func (p Problem) mayHoldRevert() bool {
-	if slices.Contains([]ConditionID{ApplicationStopped, soakReset, quotaStale, ChangeDiscarded}, p.ID) || gates.ProfileOf(string(p.ID)).Has(gates.AllowsRevert) {
-		return false
-	}
-	advisesRevert := p.Command != nil && slices.Contains([]string{"revert", "journal"}, p.Command.Verb)
-	return p.rank < background && !p.Recovering && !advisesRevert
+	allowed := p.traits.has(allowsRevert) || gates.ProfileOf(string(p.ID)).Has(gates.AllowsRevert) || p.Command.is("revert", "journal")
+	return p.rank < background && !p.Recovering && !allowed
 }

@@ -3,6 +3,8 @@ package status
 import (
 	"slices"
 	"time"
+
+	"migrator/internal/base/lists"
 )
 
 // Severity is how the cluster is, whatever migrator is doing.
@@ -16,59 +18,6 @@ const (
 
 // Severities lists them, the mildest first.
 func Severities() []Severity { return []Severity{SeverityNone, SeverityWarning, SeverityCritical} }
-
-// ConditionID names a kind of trouble. Alerts and scripts match on it, so it never changes.
-type ConditionID string
-
-const (
-	MigrationBroken      ConditionID = "migration-broken"
-	ClusterUnmanaged     ConditionID = "cluster-unmanaged"
-	SectionInterrupted   ConditionID = "section-interrupted"
-	QuorumUnavailable    ConditionID = "quorum-unavailable"
-	ZooKeeperUnavailable ConditionID = "zookeeper-unavailable"
-	PartitionsOffline    ConditionID = "partitions-offline"
-	UnderMinISR          ConditionID = "under-min-isr"
-	CanaryCannotWrite    ConditionID = "canary-cannot-write"
-	BrokersUnavailable   ConditionID = "brokers-unavailable"
-	DualWriteStopped     ConditionID = "dual-write-stopped"
-	MetadataDiverged     ConditionID = "metadata-diverged"
-	SafetyAlarm          ConditionID = "safety-alarm"
-	NodeDown             ConditionID = "node-down"
-	FileEdited           ConditionID = "file-edited"
-	ZooKeeperDown        ConditionID = "zookeeper-down"
-	StepSlow             ConditionID = "step-slow"
-	SoakStalled          ConditionID = "soak-stalled"
-	MirrorBehind         ConditionID = "mirror-behind"
-	ApplicationStopped   ConditionID = "application-stopped"
-	ServiceDown          ConditionID = "service-down"
-	BrokerCutOff         ConditionID = "broker-cut-off"
-	BrokerMetadataStale  ConditionID = "broker-metadata-stale"
-	BrokerLoginsMissing  ConditionID = "broker-logins-missing"
-	ChangeDiscarded      ConditionID = "change-discarded"
-	Unobserved           ConditionID = "unobserved"
-	RepairOffered        ConditionID = "repair-offered"
-	StatefulSetChanged   ConditionID = "statefulset-changed"
-	ConnectionLimited    ConditionID = "connection-limited"
-)
-
-// ConditionIDs lists them in the order in which a status reports them: critical before
-// warning, and a cause before its effects.
-func ConditionIDs() []ConditionID {
-	return []ConditionID{MigrationBroken, ClusterUnmanaged, SectionInterrupted, QuorumUnavailable, ZooKeeperUnavailable, StatefulSetChanged, BrokersUnavailable,
-		ConnectionLimited,
-		BrokerCutOff, BrokerMetadataStale, BrokerLoginsMissing, PartitionsOffline, UnderMinISR, CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm,
-		NodeDown, RepairOffered, ApplicationStopped, FileEdited, ChangeDiscarded, ZooKeeperDown, Unobserved, StepSlow, SoakStalled, MirrorBehind, ServiceDown}
-}
-
-// Severity is fixed for each kind of condition.
-func (id ConditionID) Severity() Severity {
-	switch id {
-	case NodeDown, RepairOffered, ApplicationStopped, FileEdited, ChangeDiscarded, Unobserved, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind, ServiceDown:
-		return SeverityWarning
-	default:
-		return SeverityCritical
-	}
-}
 
 // Condition is a problem that has lasted long enough to alert.
 type Condition struct {
@@ -90,14 +39,19 @@ func (s Severity) or(other Severity) Severity {
 	return all[max(slices.Index(all, s), slices.Index(all, other))]
 }
 
-// conditionsOf formats the problems that alert, each kind once.
-func conditionsOf(problems []Problem) (Severity, []Condition) {
-	worst, out := SeverityNone, []Condition{}
-	for _, id := range ConditionIDs() {
-		if i := slices.IndexFunc(problems, func(p Problem) bool { return p.ID == id && p.Severity != SeverityNone }); i >= 0 {
-			p := problems[i]
-			worst, out = worst.or(p.Severity), append(out, Condition{id, p.Severity, p.Headline, p.Cause, Advice(p.Action), p.Nodes, p.Since})
+// Conditions are the problems that alert, each kind once, the most severe first.
+func (s Status) Conditions() []Condition {
+	out, all := []Condition{}, slices.Concat(s.Problems, lists.FlatMap(s.Problems, func(p Problem) []Problem { return p.Effects }))
+	for _, id := range conditionIDs {
+		if p, ok := lists.Find(all, func(p Problem) bool { return p.ID == id && p.Raised }); ok {
+			out = append(out, Condition{id, id.Severity(), p.Headline, p.Cause, Advice(p.Action), p.Nodes, p.Since})
 		}
 	}
-	return worst, out
+	return out
+}
+
+// withProblems sets the list, and the severity that follows from it.
+func (s *Status) withProblems(list []Problem) {
+	s.Problems = list
+	s.Severity = append(s.Conditions(), Condition{Severity: SeverityNone})[0].Severity
 }

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,12 +9,13 @@ import (
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/commands"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
-	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // StoryState is the state of a migration as shown to operators.
@@ -90,18 +92,18 @@ func Advice(action string) string {
 
 // tell builds the summary of an otherwise complete status.
 func tell(in Input, s Status, detected []Problem) Story {
-	causes := slices.DeleteFunc(slices.Clone(detected), func(p Problem) bool { return p.causeID == "" })
+	causes := lists.Filter(detected, func(p Problem) bool { return p.causeID != "" })
 	out := describeActivity(in, s)
 	if len(s.Problems) > 0 && problemTakesPriority(in, s, out) {
 		out = s.Problems[0].summarize(in, out.State, len(causes) > 0)
 	}
 	out.SecondsLeft, out.Progress = s.ETASeconds, progressOf(in)
-	// After finalize, the time spent in the phase does not indicate the age of a problem.
-	if finalized := in.State.Finished || in.State.Onward; out.Since == nil && (!finalized || len(causes) == 0 || in.State.Run != nil) {
-		out.Since = s.Since
-	}
-	if run := in.State.Run; run != nil && out.State == StoryWorking && out.Problem == "" {
+	switch run := in.State.Run; {
+	case out.Problem != "": // the time in a phase or a step is not the age of a problem
+	case run != nil && out.State == StoryWorking:
 		out.Since = stamp(phases.Latest(run.Approved, run.ResumedAt, in.State.UnpausedAt))
+	default:
+		out.Since = cmp.Or(out.Since, s.Since)
 	}
 	if len(causes) > 0 {
 		out.CauseID, out.More = causes[0].causeID, len(causes)-1
@@ -118,7 +120,7 @@ func problemTakesPriority(in Input, s Status, current Story) bool {
 	p := s.Problems[0]
 	_, open := in.State.OpenStep()
 	switch pending, manual := errandNow(s.Manual); {
-	case in.Broken != "" || in.State.Blocked != nil:
+	case in.halted():
 		return true
 	case in.Course.Adoption != nil && in.Decision.Verb == phases.Ask && len(in.Course.Adoption.Corrections) > 0:
 		return p.ID == MetadataDiverged && !p.Recovering // the plan is the remedy for everything else
@@ -156,7 +158,7 @@ func (p Problem) summarize(in Input, state StoryState, blocking bool) Story {
 	noPlanWillRepair := in.State.Finished && blocking && !p.Recovering
 	overdue := p.ID == StepSlow || p.ID == SoakStalled
 	switch {
-	case in.Broken != "" || in.State.Blocked != nil:
+	case in.halted():
 		out.State = StoryStopped
 		if p.needsRetry(&in) {
 			out.Act = retryAct(&in)
@@ -183,9 +185,9 @@ func (p Problem) effectOnPlan(in *Input) string {
 		return "The failover drill is overdue. It stops no further controller, and blocks when it times out."
 	case in.State.Drilling():
 		return "Meanwhile, a failover drill is finishing: migrator restarts the previous active controller, and stops no other."
-	case p.Recovering || p.rank == background:
+	case p.Recovering, p.rank == background, p.holdsNothing && !in.State.Finalizing():
 		return ""
-	case in.State.Finalizing() && revertOf(*in).Possible:
+	case finalizeCanBeReverted(in):
 		return "Finalize continues whenever its gates pass. Let it finish, unless you intend to revert: in that case, pause first."
 	case len(in.State.StoppedByUs()) > 0:
 		return "migrator finishes the restart of " + nodeList(*in, in.State.StoppedByUs()) + " that it has begun. " + planWaitsNote
@@ -268,39 +270,12 @@ func progressOf(in Input) *Progress {
 	if run == nil {
 		return nil
 	}
-	p := &Progress{Unit: "steps"}
+	all, done := run.Plan.Steps, doneSteps(run)
 	if run.Plan.Revert {
-		for _, st := range run.Plan.Steps {
-			if p.Of++; !run.Done[st.ID].IsZero() {
-				p.Done++
-			}
-		}
-		return p
+		return &Progress{len(done), len(all), "steps"}
 	}
-	for _, st := range run.Plan.Steps {
-		if st.Kind != plan.Roll {
-			continue
-		}
-		if p.Of += len(st.Batch); !run.Done[st.ID].IsZero() {
-			p.Done += len(st.Batch)
-		}
-	}
-	if p.Of == 0 {
-		return nil
-	}
-	for _, st := range slices.Backward(run.Plan.Steps) {
-		if st.Kind != plan.Roll {
-			continue
-		}
-		if n, ok := in.Config.Node(st.Batch[0]); ok {
-			p.Unit = string(n.Role) + "s"
-			break
-		}
-	}
-	if run.Plan.Of == catalog.Upgrade || in.State.Restarting() {
-		p.Unit = "nodes"
-	}
-	return p
+	nodes := restartedBy(all)
+	return pointerIf(Progress{len(restartedBy(done)), len(nodes), in.roleOf(nodes) + "s"}, len(nodes) > 0)
 }
 
 func act(verb, label string, command cmdline.Command) *Act {
@@ -323,3 +298,22 @@ func formatClock(t time.Time) string { return t.UTC().Format("15:04 UTC") }
 const maxWhyBytes = 240
 
 func truncateReason(text string) string { return sanitize.Brief(text, maxWhyBytes) }
+
+// leadWithWorstHarm keeps a lesser problem from taking the headline of an accepted outage.
+func (s *Status) leadWithWorstHarm() {
+	if t := &s.Story; t.Problem != "" && s.Problems[0].Accepted {
+		worst := s.Problems[0]
+		t.Problem, t.Headline = worst.ID, worst.Headline
+		t.Why = humanize.Sentences(worst.Cause, "This was accepted, so the action is for the next problem.")
+	}
+}
+
+func doneSteps(run *record.Run) []plan.Step {
+	return lists.Filter(run.Plan.Steps, func(st plan.Step) bool { return !run.Done[st.ID].IsZero() })
+}
+
+// restartedBy lists a node once for each of its restarts.
+func restartedBy(steps []plan.Step) []int32 {
+	rolls := lists.Filter(steps, func(st plan.Step) bool { return st.Kind == plan.Roll })
+	return lists.FlatMap(rolls, func(st plan.Step) []int32 { return st.Batch })
+}

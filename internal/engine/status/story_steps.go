@@ -2,8 +2,8 @@ package status
 
 import (
 	"fmt"
-	"slices"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -23,7 +23,7 @@ func restartDetail(in Input, step plan.Step) string {
 	if c := in.lagging(); c.ID != "" && len(in.Busy) == 0 {
 		return "replicas are rejoining the ISR (" + c.Cause + ")"
 	}
-	if slices.ContainsFunc(in.State.Accepted, func(a gates.Acceptance) bool { return gates.ProfileOf(a.Gate).Has(gates.ProtectsWrites) }) {
+	if overrides(&in, gates.ProtectsWrites) {
 		return "an operator has overridden the ISR gate, so the accepted partitions may be offline or reject writes until this restart ends"
 	}
 	if last := in.State.Run.LastLoad(step.Mode); last.Why != "" {
@@ -34,13 +34,9 @@ func restartDetail(in Input, step plan.Step) string {
 
 // stillStopping are the nodes whose stop has begun and not ended.
 func stillStopping(in Input, step plan.Step) []int32 {
-	var ids []int32
-	for _, a := range step.Actions {
-		if a.Kind == plan.Stop && a.Node != nil && in.State.Run.Actions[a.ID].AwaitsOutcome() {
-			ids = append(ids, *a.Node)
-		}
-	}
-	return ids
+	return nodesOfActions(lists.Filter(step.Actions, func(a plan.Action) bool {
+		return a.Kind == plan.Stop && in.State.Run.Actions[a.ID].AwaitsOutcome()
+	}))
 }
 
 // pausing acknowledges a pause that waits for the open step.

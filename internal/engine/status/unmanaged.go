@@ -13,9 +13,9 @@ const (
 	unmanagedAfter = 20 * time.Second
 )
 
-func findUnmanaged(in *Input) ([]subject, bool) {
+func findUnmanaged(in *Input) reading {
 	d, known := in.Snapshot.Driver.Get()
-	return clusterIf(d.Stale != "" && d.Owner == "" && !in.State.Finished), known || in.State.Finished
+	return reading{affected: clusterIf(d.Stale != "" && d.Owner == ""), unknown: !known}.while(!in.State.Finished)
 }
 
 func describeUnmanaged(*Input, []subject) Problem {
@@ -36,7 +36,8 @@ func (u Unmanaged) Status(name string, since time.Time) Status {
 	s := Status{Name: name, ObservedAt: &since, Revert: Revert{Availability: RevertUnknown, Unknown: true},
 		Story: Story{State: StoryLooking, Headline: "A service is managing this cluster again.", ToDo: nothing}}
 	if u.Cause != "" {
-		p := Problem{ID: ServiceDown, Manual: sections[ClusterUnmanaged], Headline: unmanagedHeadline, Cause: u.Cause, Action: u.Action, Nodes: sampleIDs(u.Stopped), Since: since}
+		p := Problem{ID: ServiceDown, Raised: true, Manual: standbySection, Headline: unmanagedHeadline,
+			Cause: u.Cause, Action: u.Action, Nodes: sampleIDs(u.Stopped), Since: since}
 		if u.Urgent {
 			p.ID = ClusterUnmanaged
 		}
@@ -46,6 +47,6 @@ func (u Unmanaged) Status(name string, since time.Time) Status {
 		s.Problems = []Problem{p}
 		s.Story = Story{State: StoryWaiting, Problem: p.ID, Headline: p.Headline, Why: p.Cause, ToDo: p.Action, Since: &since}
 	}
-	s.Severity, s.Conditions = conditionsOf(s.Problems)
+	s.withProblems(s.Problems)
 	return s
 }

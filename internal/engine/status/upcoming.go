@@ -1,8 +1,11 @@
 package status
 
 import (
+	"cmp"
 	"slices"
 
+	"migrator/internal/base/lists"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
@@ -31,34 +34,23 @@ type Ahead struct {
 }
 
 // Ahead lists the plans that follow the offered or running one.
-func (s Status) Ahead() []Ahead {
-	var out []Ahead
-	listed := map[string]bool{} // a gate is listed only under the first plan that needs it
-	for _, g := range s.Gates {
-		listed[g.Name] = true
-	}
-	phaseIndex := -1
-	if s.Phase != nil {
-		phaseIndex = s.Phase.Index()
-	}
+func (s Status) Ahead() (out []Ahead) {
+	listed := lists.Map(s.Gates, func(g Gate) string { return g.Name }) // a gate is listed only under the first plan that needs it
+	reached := cmp.Or(s.Phase, new(cluster.Phase)).Index()
 	if s.Plan != nil && !s.Plan.Revert {
-		phaseIndex = max(phaseIndex, s.Plan.Phase.Index())
+		reached = max(reached, s.Plan.Phase.Index())
 	}
 	for _, p := range catalog.All() {
-		if !slices.Contains(s.Journey, Leg{p.Name, "ahead"}) && (p.OnDemand || p.Journey || p.To.Index() <= phaseIndex) {
-			continue
-		}
-		a := Ahead{Plan: p.Name}
-		for _, name := range p.Enter {
-			info, ok := gates.Describe(name)
-			if ok && !listed[name] {
-				listed[name] = true
-				a.Gates = append(a.Gates, info)
-			}
-		}
-		if len(a.Gates) > 0 {
-			out = append(out, a)
+		laterPhase := !p.OnDemand && !p.Journey && p.To.Index() > reached
+		follows := laterPhase || slices.Contains(s.Journey, Leg{p.Name, "ahead"})
+		if names := lists.Distinct(lists.Without(p.Enter, listed)); follows && len(names) > 0 {
+			out, listed = append(out, Ahead{p.Name, lists.Map(names, gateInfo)}), append(listed, names...)
 		}
 	}
 	return out
+}
+
+func gateInfo(name string) gates.Info {
+	info, _ := gates.Describe(name)
+	return info
 }

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -84,20 +85,19 @@ func upgradeRevert(in Input, r Revert) Revert {
 
 // describeUpgradeOffer adds the details of an upgrade plan to the generic offer summary.
 func describeUpgradeOffer(in Input, entry catalog.Plan, cost string, out Story) Story {
-	switch entry.Name {
-	case catalog.Software, catalog.Upgrade:
-		out.Headline = fmt.Sprintf("Ready to upgrade to Kafka %s: %s.", in.Config.Installs(entry.Installs), cost)
-	case catalog.Protocol:
-		out.Headline, out.Why = "Ready to raise inter.broker.protocol.version: "+cost+".", "the previous Kafka version cannot run after this"
-	case catalog.MetadataVersion:
-		out.Headline, out.Why = "Ready to raise metadata.version to 3.9. No node is restarted.", "it cannot be lowered again"
-	case catalog.Features:
-		out.Headline, out.Why = "Ready to raise the Kafka 4 feature levels. No node is restarted.", "you cannot revert to Kafka "+in.Config.Bridge()+" after this"
-	case catalog.DynamicQuorum:
-		out.Headline, out.Why = "Ready to convert the quorum from static to dynamic (optional).", "you can then add and replace controllers without restarts; the conversion cannot be reverted"
-	case catalog.Retire:
-		out.Headline, out.Why = "Ready to decommission ZooKeeper.", "the plan lists the changes that remain outside Kafka"
-	}
+	software := [2]string{fmt.Sprintf("Ready to upgrade to Kafka %s: %s.", in.Config.Installs(entry.Installs), cost), out.Why}
+	texts := map[string][2]string{
+		catalog.Software:        software,
+		catalog.Upgrade:         software,
+		catalog.Protocol:        {"Ready to raise inter.broker.protocol.version: " + cost + ".", "the previous Kafka version cannot run after this"},
+		catalog.MetadataVersion: {"Ready to raise metadata.version to 3.9. No node is restarted.", "it cannot be lowered again"},
+		catalog.Features: {"Ready to raise the Kafka 4 feature levels. No node is restarted.",
+			"you cannot revert to Kafka " + in.Config.Bridge() + " after this"},
+		catalog.DynamicQuorum: {"Ready to convert the quorum from static to dynamic (optional).",
+			"you can then add and replace controllers without restarts; the conversion cannot be reverted"},
+		catalog.Retire: {"Ready to decommission ZooKeeper.", "the plan lists the changes that remain outside Kafka"},
+	}[entry.Name]
+	out.Headline, out.Why = cmp.Or(texts[0], out.Headline), cmp.Or(texts[1], out.Why)
 	if entry.Confirm {
 		out.ToDo = "Review the plan, then confirm it with the name of the migration."
 		out.Act = act("advance", catalog.Summary(entry.Name), cmdline.For(in.Name, "migrator advance"))
@@ -110,24 +110,18 @@ func describeUpgradeOffer(in Input, entry catalog.Plan, cost string, out Story) 
 
 // describeUpgradeStep summarizes a step that occurs only in upgrade plans.
 func describeUpgradeStep(in Input, step plan.Step) Story {
-	out := Story{State: StoryWorking, ToDo: nothing}
-	switch {
-	case step.AwaitsPerson():
-		return Story{State: StoryYourTurn, Headline: "Stop ZooKeeper permanently.", Why: "zookeeper.retire.stop is not set", ToDo: "Stop every server of " + in.Config.ZooKeeper.Connect + ". migrator detects when they are stopped."}
-	case step.Kind == plan.Watch:
-		out.Headline = "Watching for clients that Kafka 4.x would drop. No node has been stopped."
-		out.Why = waitingFor(in)
-	case step.Kind == plan.Retire:
-		out.Headline = "Stopping ZooKeeper."
-	case step.Kind == plan.Raise:
-		out.Headline, out.Why = "Raising feature levels.", step.Sentence
-	case step.Kind == plan.Edit:
-		out.Headline = "Updating properties files. No node is restarted."
-	case step.ID == catalog.FindSoftware:
-		out.Headline = "Checking that every node would start with the new Kafka version."
-	default:
-		out.Headline = "Checking the cluster before the next rolling restart."
+	if step.AwaitsPerson() {
+		return Story{State: StoryYourTurn, Headline: "Stop ZooKeeper permanently.", Why: "zookeeper.retire.stop is not set",
+			ToDo: "Stop every server of " + in.Config.ZooKeeper.Connect + ". migrator detects when they are stopped."}
 	}
+	out := map[plan.StepKind]Story{
+		plan.Watch:  {Headline: "Watching for clients that Kafka 4.x would drop. No node has been stopped.", Why: waitingFor(in)},
+		plan.Retire: {Headline: "Stopping ZooKeeper."},
+		plan.Raise:  {Headline: "Raising feature levels.", Why: step.Sentence},
+		plan.Edit:   {Headline: "Updating properties files. No node is restarted."},
+	}[step.Kind]
+	findsSoftware := textIf(step.ID == catalog.FindSoftware, "Checking that every node would start with the new Kafka version.")
+	out.State, out.ToDo, out.Headline = StoryWorking, nothing, cmp.Or(out.Headline, findsSoftware, "Checking the cluster before the next rolling restart.")
 	return out
 }
 

@@ -47,7 +47,7 @@ func TestDiagnosis_AdvisesNoRepairDuringAHealthyMigration(t *testing.T) {
 			result, _ := d.Service.Diagnose(t.Context(), Name)
 			for _, repair := range []string{"quorum replace", "quorum recover", "quorum rejoin", "bring back", "restart the"} {
 				if advice := strings.Join(result.ToDo, " "); s.Phase != nil && strings.Contains(advice, repair) {
-					t.Fatalf("%s\n%s\n%s", s.Headline, result.Headline, advice)
+					t.Fatalf("%s\n%s\n%s", s.Story.Headline, result.Headline, advice)
 				}
 			}
 			return s.RunStatus == status.Finished

@@ -62,8 +62,8 @@ func TestShowcase_IsHealthyAndHasAGreenReport(t *testing.T) {
 	playScripts(t, Options{}, lineup(Options{Clusters: 4})[3:], func(t *testing.T, d *Demo) {
 		time.Sleep(3 * time.Minute)
 		s := d.cluster(finished).machine.Status()
-		if s.RunStatus != status.Finished || len(s.Problems)+len(s.Reminders) > 0 {
-			t.Errorf("%s: %+v %v", s.RunStatus, s.Problems, s.Reminders)
+		if s.RunStatus != status.Finished || len(s.Problems)+len(s.Reminders()) > 0 {
+			t.Errorf("%s: %+v %v", s.RunStatus, s.Problems, s.Reminders())
 		}
 		for _, n := range s.Nodes {
 			if health := s.HealthOf(n); health.State < status.NodeLeading {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"migrator/internal/base/limit"
+	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/datadir/mirror"
@@ -25,6 +26,7 @@ import (
 	"migrator/internal/history/evidence"
 	"migrator/internal/phases/gates"
 	"migrator/internal/remote/noderead"
+	"migrator/internal/server/statusdoc"
 )
 
 // Refusal is a command or question that the service answered with no. Exit is
@@ -112,17 +114,16 @@ type Command struct {
 
 // List gives every migration's status.
 func (c *Client) List(ctx context.Context) ([]status.Status, error) {
-	var out struct {
-		Migrations []status.Status `json:"migrations"`
-	}
+	var out statusdoc.List
 	err := c.get(ctx, "/api/v1/migrations", &out)
-	return out.Migrations, err
+	return lists.Map(out.Migrations, statusdoc.Status.Whole), err
 }
 
 // Status gives one migration's status.
 func (c *Client) Status(ctx context.Context, name string) (status.Status, error) {
-	var out status.Status
-	return out, c.get(ctx, one(name), &out)
+	var out statusdoc.Status
+	err := c.get(ctx, one(name), &out)
+	return out.Whole(), err
 }
 
 // Journal gives the entries after a sequence number.

@@ -16,6 +16,7 @@ import (
 	"migrator/internal/base/limit"
 	"migrator/internal/base/sleep"
 	"migrator/internal/engine/status"
+	"migrator/internal/server/statusdoc"
 )
 
 const (
@@ -96,11 +97,11 @@ func (c *Client) follow(ctx context.Context, name string, see func(status.Status
 		if kind != "status" {
 			continue
 		}
-		var s status.Status
+		var s statusdoc.Status
 		if err := json.Unmarshal(data, &s); err != nil {
 			return heard, false, fmt.Errorf("read an event from %s: %w", c.server, err)
 		}
-		if see(s) {
+		if see(s.Whole()) {
 			return heard, true, nil
 		}
 	}

@@ -144,6 +144,10 @@ func (s *Server) token(next echo.HandlerFunc) echo.HandlerFunc {
 		if s.sessions.provider == nil { // with OIDC, an expired session must not trigger a password prompt
 			c.Response().Header().Set("WWW-Authenticate", `Basic realm="migrator: any user, the token as password", charset="UTF-8"`)
 		}
+		if s.sessions.provider == nil && forReading(c) {
+			return s.tell(c, http.StatusUnauthorized, "Not logged in", "This service requires "+door.requiredTokenText()+
+				". When the browser asks, enter any user name, and the token as the password.")
+		}
 		if !ok {
 			return &problem{Status: http.StatusUnauthorized, Code: "token", Exit: 2, Detail: "this service requires " + s.door.Load().requiredTokenText() + ": set MIGRATOR_TOKEN"}
 		}
@@ -161,10 +165,8 @@ func rateLimitProblem(c echo.Context, wait time.Duration) error {
 // allowsAnonymous reports whether a path needs no authentication. Health probes and users who are
 // about to log in have no token.
 func (s *Server) allowsAnonymous(path string) bool {
-	if s.sessions.provider == nil {
-		return path == healthPath
-	}
-	return slices.Contains([]string{healthPath, loginPath, callbackPath, logoutPath}, path) || strings.HasPrefix(path, "/static/")
+	ofLogin := s.sessions.provider != nil && slices.Contains([]string{loginPath, callbackPath, logoutPath}, path)
+	return ofLogin || path == healthPath || strings.HasPrefix(path, "/static/")
 }
 
 func (d *authenticator) requiredTokenText() string {

@@ -12,6 +12,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/server/statusdoc"
 )
 
 // responseCache stores the responses for the latest statuses, so that each is rendered and
@@ -83,7 +84,7 @@ func (p *responseCache) get(key cachedEdition, render func() ([]byte, error)) *c
 // json returns the complete status as JSON with a trailing newline.
 func (p *responseCache) json(s status.Status) *cachedResponse {
 	return p.get(cachedEdition{kind: "json", name: s.Name, edition: s.Edition}, func() ([]byte, error) {
-		body, err := json.Marshal(s)
+		body, err := json.Marshal(statusdoc.Of(s))
 		if err != nil {
 			return nil, fmt.Errorf("encode the status of %s: %w", s.Name, err)
 		}

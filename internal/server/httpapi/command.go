@@ -17,6 +17,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/digests"
 	"migrator/internal/phases/gates"
+	"migrator/internal/server/statusdoc"
 	"migrator/web"
 )
 
@@ -94,9 +95,9 @@ func (s *Server) command(verb orchestrate.Verb) migrationHandler {
 			return s.redirect(c, http.StatusSeeOther, o.next()+"?name="+url.QueryEscape(name))
 		}
 		if approves(verb) && (now.Approvals.Half(o.Digest) || now.Scheduled != nil && digests.Match(o.Digest, now.Scheduled.Digest)) {
-			return c.JSON(http.StatusAccepted, now) // taken, and nothing started yet
+			return c.JSON(http.StatusAccepted, statusdoc.Of(now)) // taken, and nothing started yet
 		}
-		return c.JSON(http.StatusOK, now)
+		return c.JSON(http.StatusOK, statusdoc.Of(now))
 	}
 }
 

@@ -127,7 +127,7 @@ var epoch = time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
 // waiting is a migration whose plan waits for a person.
 func waiting() *stub {
 	phase, at := cluster.Initial, epoch
-	return &stub{now: status.Status{Name: "payments", Edition: 1, Phase: &phase, RunStatus: status.NeedsApproval, Headline: "the plan load is ready", Seq: 7, ObservedAt: &at,
+	return &stub{now: status.Status{Name: "payments", Edition: 1, Phase: &phase, RunStatus: status.NeedsApproval, Seq: 7, ObservedAt: &at,
 		Story:        status.Story{State: status.StoryYourTurn, Act: &status.Act{Verb: "advance"}},
 		CommandTable: commands.Table{{Name: commands.Approve, Possible: true, Suggested: true, Label: "Review the plan", Basis: "7"}},
 		Gates:        []status.Gate{}, Nodes: []status.Node{}, Plan: &status.Plan{Phase: cluster.Load, Digest: "d1", Approval: true,

@@ -157,7 +157,7 @@ func (s *Server) deliver(ctx context.Context, a addressed) waves.Result {
 		return failure(a.name, problemOf(err))
 	}
 	now := m.Status()
-	out := waves.Result{Name: a.name, Outcome: waves.Started, Detail: now.Headline}
+	out := waves.Result{Name: a.name, Outcome: waves.Started, Detail: now.Story.Headline}
 	switch {
 	case a.Verb == orchestrate.Pause:
 		out.Outcome = waves.Paused

@@ -13,6 +13,9 @@ import (
 // manual serves each file under its path in docs/, so that relative links work.
 func (s *Server) manual(c echo.Context) error {
 	name := c.Param("*")
+	if name == "" {
+		return s.redirect(c, http.StatusFound, "/manual/README.md")
+	}
 	content, err := docs.Files.ReadFile(name)
 	if err != nil {
 		return echo.ErrNotFound

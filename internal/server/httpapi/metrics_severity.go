@@ -23,12 +23,12 @@ func (g severityGauges) all() []*prometheus.Desc {
 
 func (g severityGauges) collect(s status.Status, gauge func(d *prometheus.Desc, v float64, labels ...string)) {
 	// Before the first poll, the absence of conditions does not mean that the cluster is healthy.
-	if s.ObservedAt != nil || len(s.Conditions) > 0 {
+	if s.ObservedAt != nil || len(s.Conditions()) > 0 {
 		for _, severity := range status.Severities() {
 			gauge(g.severity, flag(severity == s.Severity), string(severity))
 		}
 	}
-	for _, c := range s.Conditions {
+	for _, c := range s.Conditions() {
 		gauge(g.condition, 1, string(c.ID), string(c.Severity))
 	}
 	gauge(g.approvalPending, flag(s.Approvals.Pending()))

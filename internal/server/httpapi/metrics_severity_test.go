@@ -55,7 +55,7 @@ func TestMetrics_ReportSeverity(t *testing.T) {
 		t.Error("the severity has a sample before the first poll")
 	}
 	m.publish(func(s *status.Status) {
-		s.Severity, s.Conditions = status.SeverityCritical, []status.Condition{{ID: status.MigrationBroken, Severity: status.SeverityCritical}}
+		s.Severity, s.Problems = status.SeverityCritical, []status.Problem{{ID: status.MigrationBroken, Raised: true}}
 		s.Approvals = &status.Approvals{Given: []status.Approval{{By: "ann"}}}
 	})
 	wantSamples(t, scrape(t, h),
@@ -81,18 +81,14 @@ func (w withNeighbor) Machine(name string) (Machine, bool) {
 }
 
 func TestMetrics_IsolateAFailingMigration(t *testing.T) {
-	withConditions := func(conditions ...status.Condition) Machine {
-		m := waiting()
-		m.publish(func(s *status.Status) { s.Conditions = conditions })
-		return m
-	}
+	invalid := waiting()
+	invalid.publish(func(s *status.Status) { s.Soak = &status.Soak{Phase: "\xff"} })
 	for name, tt := range map[string]struct {
 		odd  Machine
 		want string
 	}{
-		"status panics":    {(*stub)(nil), `migrator_scrape_error{migration="odd"} 1`},
-		"invalid label":    {withConditions(status.Condition{ID: "\xff"}), `migrator_scrape_error{migration="odd"} 1`},
-		"duplicate sample": {withConditions(status.Condition{ID: status.NodeDown}, status.Condition{ID: status.NodeDown}), `migrator_condition{condition="node-down",migration="odd"`},
+		"status panics": {(*stub)(nil), `migrator_scrape_error{migration="odd"} 1`},
+		"invalid label": {invalid, `migrator_scrape_error{migration="odd"} 1`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, err := New(withNeighbor{one{waiting()}, tt.odd}, Options{Listen: "127.0.0.1:0"})

@@ -10,11 +10,8 @@ import (
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
+	"migrator/internal/server/statusdoc"
 )
-
-type list struct {
-	Migrations []status.Status `json:"migrations"`
-}
 
 func (s *Server) statuses() []status.Status {
 	out := []status.Status{}
@@ -26,7 +23,7 @@ func (s *Server) statuses() []status.Status {
 	return out
 }
 
-func (s *Server) list(c echo.Context) error { return answer(c, list{s.statuses()}) }
+func (s *Server) list(c echo.Context) error { return answer(c, statusdoc.ListOf(s.statuses())) }
 
 func (s *Server) show(c echo.Context, m Machine, _ string) error {
 	found := s.prints.json(m.Status())

@@ -7,9 +7,9 @@ import (
 	"github.com/labstack/echo/v4/middleware"
 
 	"migrator/internal/datadir/mirror"
-	"migrator/internal/engine/status"
 	"migrator/internal/phases/gates"
 	"migrator/internal/recovery/diagnosis"
+	"migrator/internal/server/statusdoc"
 	"migrator/web"
 )
 
@@ -48,6 +48,7 @@ func (s *Server) routes() *echo.Echo {
 	get("/", s.orKRaftCluster(s.index))
 	get("/all", s.all)
 	get(reviewPage, s.reviewPage)
+	get("/manual", s.manual)
 	get("/manual/*", s.manual)
 	get("/readiness", s.readinessPage)
 	e.POST("/compare/:name", requireOperator(s.still(s.compare)))
@@ -80,9 +81,9 @@ func handle(e *echo.Echo, method, path string, h echo.HandlerFunc) {
 func (s *Server) operations() []operation {
 	const all, one = "/api/v1/migrations", statusPath
 	out := []operation{
-		{http.MethodGet, all, "list all migrations", s.list, struct{}{}, list{}, "", "listMigrations", []int{304}},
+		{http.MethodGet, all, "list all migrations", s.list, struct{}{}, statusdoc.List{}, "", "listMigrations", []int{304}},
 		{http.MethodGet, one, "get the status of a migration",
-			s.named(s.show), nameParams{}, status.Status{}, "", "getMigration", []int{304}},
+			s.named(s.show), nameParams{}, statusdoc.Status{}, "", "getMigration", []int{304}},
 		{http.MethodGet, one + "/wait", "wait until the migration reaches one of the given states, or until the timeout",
 			s.named(s.wait), waitQuery{}, waited{}, "", "waitForMigration", []int{304, 400}},
 		{http.MethodGet, one + "/journal", "get the journal: what was done, and by whom",
@@ -116,7 +117,7 @@ func (s *Server) operations() []operation {
 			also = append(also, http.StatusAccepted)
 		}
 		out = append(out, operation{http.MethodPost, one + "/" + string(verb), describeVerb(string(verb)),
-			requireOperator(s.named(s.command(verb))), commandParams{}, status.Status{}, "", string(verb), also})
+			requireOperator(s.named(s.command(verb))), commandParams{}, statusdoc.Status{}, "", string(verb), also})
 	}
 	return append(out, s.fleetOperations()...)
 }

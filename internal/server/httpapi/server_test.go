@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -141,7 +142,7 @@ func TestHealthIsTheServicesNotTheClusters(t *testing.T) {
 func TestThePageShowsWhatNodesSayAsText(t *testing.T) {
 	m := waiting()
 	hostile := `<script>alert("x")</script>`
-	m.now.Headline = hostile
+	m.now.Story.Headline = hostile
 	m.now.Gates = []status.Gate{{Name: "running", Verdict: "fail", Evidence: hostile, ToDo: hostile, Source: hostile}}
 	m.now.Nodes = []status.Node{{ID: 1, Role: "broker", Host: hostile, Unknown: hostile}}
 	m.now.Plan.Steps[0].Actions = []status.Action{{ID: "stop-1", State: "failed", Error: hostile}}
@@ -284,6 +285,33 @@ func TestABrowserIsShownAPageAndAProgramAProblem(t *testing.T) {
 		s.Handler().ServeHTTP(w, r)
 		if kind := w.Header().Get("Content-Type"); w.Code != http.StatusNotFound || !strings.HasPrefix(kind, want) || !strings.Contains(w.Body.String(), "orders") {
 			t.Errorf("%s: HTTP %d %s %q", accept, w.Code, kind, w.Body)
+		}
+	}
+}
+
+func TestSignIn_IsAStyledPageThatNamesThePassword(t *testing.T) {
+	s := newServer(t, waiting(), withToken)
+	r := httptest.NewRequest(http.MethodGet, "http://localhost:8420/", nil)
+	r.Header.Set("Accept", "text/html")
+	w := httptest.NewRecorder()
+	s.Handler().ServeHTTP(w, r)
+	prompts := w.Code == http.StatusUnauthorized && w.Header().Get("WWW-Authenticate") != ""
+	if !prompts || !strings.Contains(w.Body.String(), "the token as the password") {
+		t.Errorf("HTTP %d %v: %s", w.Code, w.Header(), w.Body)
+	}
+	for path, want := range map[string]int{"/static/style.css": http.StatusOK, "/static/../api/v1/migrations": http.StatusNotFound} {
+		if got := get(s, path); got.Code != want {
+			t.Errorf("%s without a token: HTTP %d", path, got.Code)
+		}
+	}
+}
+
+func TestManual_IsLinkedAndHasAFrontPage(t *testing.T) {
+	s := newServer(t, waiting(), nil)
+	for _, path := range []string{"/manual", "/manual/"} {
+		front := get(s, path).Header().Get("Location")
+		if get(s, cmp.Or(front, path)).Code != http.StatusOK || !strings.Contains(get(s, "/").Body.String(), `href="`+front+`"`) {
+			t.Errorf("%s leads to %q", path, front)
 		}
 	}
 }

@@ -251,7 +251,11 @@ func (s *Server) endSessions(sess *session) error {
 // tell renders a message page for a user who is not logged in.
 func (s *Server) tell(c echo.Context, code int, title, text string) error {
 	var out bytes.Buffer
-	if err := s.page.Draw(&out, "told", web.Told{Frame: web.Frame{Title: title}, Text: text}); err != nil {
+	page := web.Told{Frame: web.Frame{Title: title}, Text: text, Login: loginPath}
+	if s.sessions.provider == nil { // the browser asks for the token again
+		page.Login = "/"
+	}
+	if err := s.page.Draw(&out, "told", page); err != nil {
 		return err
 	}
 	return c.HTMLBlob(code, out.Bytes())

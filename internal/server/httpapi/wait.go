@@ -10,6 +10,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/server/statusdoc"
 )
 
 // maxWait bounds a long poll, because proxies close longer requests.
@@ -23,8 +24,8 @@ type waitQuery struct {
 }
 
 type waited struct {
-	Reached bool          `json:"reached"` // false: the timeout expired, or the severity is critical
-	Status  status.Status `json:"status"`
+	Reached bool             `json:"reached"` // false: the timeout expired, or the severity is critical
+	Status  statusdoc.Status `json:"status"`
 }
 
 // wait long-polls until the migration is in one of the requested states or is critical. It serves
@@ -41,7 +42,7 @@ func (s *Server) wait(c echo.Context, m Machine, _ string) error {
 	ctx, cancel := s.bounded(c.Request().Context(), timeout)
 	defer cancel()
 	st, _ := await(ctx, m, func(st status.Status) bool { return st.InState(wanted) || st.Critical() && !ignoreCritical })
-	return answer(c, waited{st.InState(wanted), st})
+	return answer(c, waited{st.InState(wanted), statusdoc.Of(st)})
 }
 
 // await returns the first status that satisfies wanted, or the latest status when ctx is done.

@@ -141,8 +141,8 @@ func (e *entry) resolution(s status.Status) event {
 		n.headline = "No longer tracked: " + s.Incidents[i].Headline
 		n.reason = fmt.Sprintf("The %s began at %s. No recovery was observed: an operator accepted the problem, or it no longer applies to the migration.", what, e.Since.UTC().Format(layout))
 	}
-	if len(s.Problems) > 0 {
-		n.action = remedyText(s, s.Problems[0])
+	if open := s.OpenProblems(); len(open) > 0 {
+		n.action = remedyText(s, open[0])
 	} else if s.Story.State == status.StoryStopped || s.Story.State == status.StoryYourTurn {
 		n.action = actionText(s.Story)
 	}

@@ -24,8 +24,8 @@ func with(ids ...status.ConditionID) status.Status {
 		s.Severity = status.SeverityNone
 		for _, id := range ids {
 			s.Severity = ids[0].Severity()
-			s.Conditions = append(s.Conditions, status.Condition{ID: id, Severity: id.Severity(), Headline: string(id), Cause: "a cause", Action: "An action."})
-			s.Problems = append(s.Problems, status.Problem{ID: id, Severity: id.Severity(), Headline: string(id), Cause: "a cause", Action: "An action."})
+			s.Problems = append(s.Problems, status.Problem{ID: id, Severity: id.Severity(), Raised: true,
+				Headline: string(id), Cause: "a cause", Action: "An action."})
 		}
 	})
 }

@@ -98,8 +98,8 @@ func eventsIn(s status.Status) (all []event, known bool) {
 // severityEvent returns the event for the status's severity, with the text of its first problem.
 func severityEvent(s status.Status) []event {
 	newEvent := func(kind Kind, severity status.Severity) event {
-		n := event{kind: kind, problems: s.Problems}
-		for _, c := range s.Conditions {
+		n := event{kind: kind, problems: s.OpenProblems()}
+		for _, c := range s.Conditions() {
 			if c.Severity == severity {
 				n.conditions = append(n.conditions, c.ID)
 			}
@@ -120,10 +120,11 @@ func severityEvent(s status.Status) []event {
 
 // AlertText formats the first problem that has the status's severity.
 func AlertText(s status.Status) (headline, reason, action string) {
-	if len(s.Problems) == 0 {
+	open := s.OpenProblems()
+	if len(open) == 0 {
 		return s.Story.Headline, s.Story.Why, actionText(s.Story)
 	}
-	p := s.Problems[max(slices.IndexFunc(s.Problems, func(p status.Problem) bool { return p.Severity == s.Severity }), 0)]
+	p := open[max(slices.IndexFunc(open, func(p status.Problem) bool { return p.Severity == s.Severity }), 0)]
 	return p.Headline, p.Cause, remedyText(s, p)
 }
 

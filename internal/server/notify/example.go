@@ -69,7 +69,8 @@ func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Mes
 	s, n := healthy, event{kind: kind}
 	condition := func(id status.ConditionID, headline, cause, action string, nodes ...int32) {
 		s.Severity = id.Severity()
-		s.Conditions = []status.Condition{{ID: id, Severity: s.Severity, Headline: headline, Cause: cause, Action: action, Nodes: nodes, Since: now.UTC()}}
+		s.Problems = []status.Problem{{ID: id, Severity: s.Severity, Raised: true, Headline: headline, Cause: cause, Action: action,
+			Nodes: nodes, Since: now.UTC()}}
 		s.Story = status.Story{State: status.StoryWaiting, Headline: headline, Why: cause, ToDo: action}
 	}
 	switch kind {

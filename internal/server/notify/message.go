@@ -45,7 +45,7 @@ func newMessage(e *entry, s status.Status, page string, now time.Time) Message {
 		n, resolves = e.resolution(s), new(e.Kind)
 	}
 	m := Message{ID: e.id(s.Name), Time: now.UTC(), Migration: s.Name, Kind: n.kind, Headline: n.headline, Why: n.reason, ToDo: n.action, Story: s.Story,
-		Severity: s.Severity, Conditions: append([]status.Condition{}, s.Conditions...), Resolves: resolves}
+		Severity: s.Severity, Conditions: s.Conditions(), Resolves: resolves}
 	if resolves == nil {
 		m.outage = e.Page
 	} else {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
 )
 
@@ -43,7 +43,7 @@ func Lines(s status.Status) (out []Line) {
 		if p.Severity != status.SeverityNone && !p.Recovering {
 			p.Headline = string(p.Severity) + ": " + p.Headline
 		}
-		line(Concern, "Also", p.Headline)
+		line(Concern, "Also", p.Title())
 	}
 	for _, p := range s.Problems {
 		for _, changed := range p.Diff {
@@ -51,7 +51,7 @@ func Lines(s status.Status) (out []Line) {
 		}
 	}
 	out = append(out, actionLines(s)...)
-	for _, p := range s.Problems {
+	for _, p := range s.OpenProblems() {
 		if link := (Line{"Manual", "docs/" + p.Manual, Background}); p.Manual != "" && !p.Recovering && !slices.Contains(out, link) {
 			out = append(out, link)
 		}
@@ -60,7 +60,7 @@ func Lines(s status.Status) (out []Line) {
 	for _, o := range s.Overrides {
 		line(Concern, "Override", o.Gate+" "+o.Scope())
 	}
-	for _, reminder := range s.Reminders {
+	for _, reminder := range s.Reminders() {
 		line(Concern, "Reminder", reminder)
 	}
 	line(Background, "Progress", Progress(s))
@@ -104,8 +104,8 @@ func Progress(s status.Status) string {
 	if p := s.Story.Progress; p != nil {
 		out += fmt.Sprintf(", %d of %d %s done", p.Done, p.Of, p.Unit)
 	}
-	if s.Story.SecondsLeft != nil && s.Story.Problem == "" {
-		out += ", about " + humanize.Span(status.Seconds(*s.Story.SecondsLeft)) + " left"
+	if s.Story.Problem == "" {
+		return lists.Join(", ", out, s.TimeLeft())
 	}
 	return out
 }

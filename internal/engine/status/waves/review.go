@@ -58,8 +58,8 @@ func Objection(s status.Status) (why string, found bool) {
 		return "Its scheduled approval was canceled: " + s.Canceled.Why + ".", true
 	case s.Story.Problem != "" || s.RunStatus == status.Observing:
 		return s.Story.Headline, true
-	case s.Critical() && len(s.Conditions) > 0:
-		return s.Conditions[0].Headline, true
+	case s.Critical() && len(s.Conditions()) > 0:
+		return s.Conditions()[0].Headline, true
 	case s.Reversed:
 		return "An operator has reverted, abandoned or withdrawn its last plan.", true
 	}
@@ -105,9 +105,7 @@ func (r *Review) add(s status.Status) {
 	}
 	member := Member{Name: s.Name, Digest: s.Plan.Digest, Summary: s.Story.Headline, Values: values, Hold: s.Plan.Hold, Approvals: 1}
 	member.Basis = s.Command(commands.FleetApprove, "").Basis
-	for _, step := range s.Plan.Steps {
-		member.Warnings = appendNew(member.Warnings, step.Warnings...)
-	}
+	member.Warnings = lists.Distinct(lists.FlatMap(s.Plan.Steps, func(step status.StepView) []string { return step.Warnings }))
 	if s.Approvals.Half(s.Plan.Digest) {
 		member.ApprovedBy = s.Approvals.Given[0].By
 	} else if s.Approvals != nil {
@@ -165,14 +163,12 @@ func (g Group) OtherWarnings() []string {
 }
 
 func (g Group) differencesFrom(usual Group) []string {
-	out := []string{}
-	for _, line := range lists.Without(lists.Without(g.lines, usual.lines), g.Changes.nodeOutliers) {
-		out = append(out, onlyHere+line)
+	labeled := func(label string, lines []string) []string {
+		return lists.Map(lines, func(line string) string { return label + line })
 	}
-	for _, line := range lists.Without(usual.lines, g.lines) {
-		out = append(out, "Not here: "+line)
-	}
-	if len(out) == 0 && len(g.Changes.nodeOutliers) == 0 && !slices.Equal(g.lines, usual.lines) {
+	out := append([]string{}, labeled(onlyHere, lists.Without(lists.Without(g.lines, usual.lines), g.Changes.nodeOutliers))...)
+	out = append(out, labeled("Not here: ", lists.Without(usual.lines, g.lines))...)
+	if len(out)+len(g.Changes.nodeOutliers) == 0 && !slices.Equal(g.lines, usual.lines) {
 		out = append(out, "The same changes are distributed differently among the nodes.")
 	}
 	return out
@@ -180,11 +176,7 @@ func (g Group) differencesFrom(usual Group) []string {
 
 // Members lists the clusters of all groups.
 func (r Review) Members() []Member {
-	var out []Member
-	for _, g := range r.Groups {
-		out = append(out, g.Clusters...)
-	}
-	return out
+	return lists.FlatMap(r.Groups, func(g Group) []Member { return g.Clusters })
 }
 
 // Start describes what an approval would do now.

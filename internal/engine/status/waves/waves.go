@@ -8,8 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/commands"
 	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 )
 
 // Wave is the clusters at the same depth of `after`. Without that key, there is one wave.
@@ -75,20 +77,8 @@ func Matches(s status.Status, search string) bool {
 		return true
 	}
 	label, _ := s.Label()
-	fields := []string{s.Name, label, s.KafkaVersion}
-	if s.ClusterID != nil {
-		fields = append(fields, *s.ClusterID)
-	}
-	if s.Phase != nil {
-		fields = append(fields, string(*s.Phase))
-	}
-	for _, n := range s.Nodes {
-		fields = append(fields, n.Host)
-	}
-	for word := range strings.FieldsSeq(strings.ToLower(search)) {
-		if !slices.ContainsFunc(fields, func(field string) bool { return strings.Contains(strings.ToLower(field), word) }) {
-			return false
-		}
-	}
-	return true
+	fields := append(lists.Map(s.Nodes, func(n status.Node) string { return n.Host }),
+		s.Name, label, s.KafkaVersion, *cmp.Or(s.ClusterID, new("")), string(*cmp.Or(s.Phase, new(cluster.Phase))))
+	text := strings.ToLower(strings.Join(fields, " "))
+	return !slices.ContainsFunc(strings.Fields(strings.ToLower(search)), func(word string) bool { return !strings.Contains(text, word) })
 }
