@@ -129,6 +129,7 @@ func (h *hosts) start() {
 	}
 	p.m, h.active, h.all = m, p, append(h.all, p)
 	h.note("%s starts", name)
+	go h.auditStatuses(p, h.store)
 	go func() {
 		defer close(p.ended)
 		defer closeObserver()

@@ -81,4 +81,5 @@ func (c *Cluster) reconcile() {
 	c.drive()
 	c.lead()
 	c.mirror(c.acting() == byZooKeeper)
+	c.recordTruth()
 }

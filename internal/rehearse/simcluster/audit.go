@@ -30,6 +30,7 @@ const (
 	RuleLeaders      Rule = "leaders"  // no partition has two leaders
 	RuleLogins       Rule = "logins"   // no node is restarted into the loss of its SCRAM credentials
 	RuleCommands     Rule = "commands" // the service accepts exactly the commands that it publishes, and none from an old page
+	RuleTruth        Rule = "truth"    // each status agrees with the history of the cluster
 	RuleAdvice       Rule = "advice"   // after a repair, the advice of the status leads to the end
 )
 
@@ -64,6 +65,7 @@ type audit struct {
 	blame    string         // migrator's effect that lets a controller without the flag win an election
 	excused  bool           // see Obligations
 	unstable instability
+	history  []Truth
 
 	finalizing bool // finalize has touched a controller
 }
@@ -79,6 +81,7 @@ type instability struct {
 func (a *audit) clone() audit {
 	out := *a
 	out.stopped, out.retired = maps.Clone(a.stopped), maps.Clone(a.retired)
+	out.history = slices.Clip(a.history)
 	return out
 }
 

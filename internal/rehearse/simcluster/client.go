@@ -17,7 +17,8 @@ import (
 type client struct {
 	owner   *Life // the service that started it
 	running bool
-	quiet   bool // no metadata writes
+	quiet   bool      // no metadata writes
+	quietAt time.Time // its last beat without them
 	run     int
 	stats   canary.Stats
 
@@ -68,12 +69,10 @@ func (c *Cluster) clientBeat() {
 		s.ProduceWaits = waited(s.ProduceWaits, from, c.now)
 	}
 	if c.client.quiet {
+		c.client.quietAt = c.now
 		return
 	}
-	from = s.LastMetadataAccepted
-	if from.IsZero() {
-		from = s.Since
-	}
+	from = c.metadataWaitBegun()
 	s.LongestMetadataStall = max(s.LongestMetadataStall, c.now.Sub(from))
 	s.MetadataSent++
 	if c.writeMetadata() {
@@ -82,6 +81,12 @@ func (c *Cluster) clientBeat() {
 		s.LastMetadataAccepted = c.now
 		s.LastMetadataWrite = canary.Marker{Key: markerKey, Value: t.marker, At: c.now}
 	}
+}
+
+// metadataWaitBegun leaves out the time in which nobody writes, as the real canary does.
+func (c *Cluster) metadataWaitBegun() time.Time {
+	s := c.client.stats
+	return slices.MaxFunc([]time.Time{s.LastMetadataAccepted, s.Since, c.client.quietAt}, time.Time.Compare)
 }
 
 // waited remembers the waits of the last minute: nobody looks more seldom.
@@ -120,8 +125,8 @@ func (c *Cluster) clientFact(begun time.Time) facts.Fact[facts.Canary] {
 		return facts.Unknown[facts.Canary]("the canary does not run yet", "canary", begun)
 	}
 	var stall, metadata time.Duration
-	if from := s.LastMetadataAccepted; c.client.running && !c.client.quiet && !from.IsZero() {
-		metadata = c.now.Sub(from)
+	if c.client.running && !c.client.quiet && !s.LastMetadataAccepted.IsZero() {
+		metadata = c.now.Sub(c.metadataWaitBegun())
 	}
 	switch {
 	case !c.client.running:
