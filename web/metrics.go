@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"slices"
 
 	"migrator/internal/base/humanize"
@@ -18,14 +19,14 @@ type RevertCard struct{ Value, Note, Tone string }
 func metrics(s status.Status, c series.Curves) []Metric {
 	var out []Metric
 	for _, m := range []struct {
-		name     series.Name
-		title    string
-		expected bool // otherwise the card appears only with a value
-		format   func(float64) string
+		name        series.Name
+		title, note string
+		expected    bool // otherwise the card appears only with a value
+		format      func(float64) string
 	}{
-		{series.Write, "Longest produce wait", canaryExpected(s), formatMillis},
-		{series.OutOfSync, "Under-replicated", true, formatInteger},
-		{series.Offline, "Offline partitions", true, formatInteger},
+		{series.Write, "Longest produce wait", "in the last poll", canaryExpected(s), formatMillis},
+		{series.OutOfSync, "Under-replicated", "", true, formatInteger},
+		{series.Offline, "Offline partitions", "", true, formatInteger},
 	} {
 		card := Metric{Title: m.title, Value: "Unknown", Tone: "running"}
 		value, known := c.Latest[m.name]
@@ -48,7 +49,7 @@ func metrics(s status.Status, c series.Curves) []Metric {
 			card.Tone = "fail"
 		}
 		if known {
-			card.Value = m.format(value)
+			card.Value, card.Note = m.format(value), cmp.Or(card.Note, m.note)
 		}
 		stallEnded := s.ClientStall != nil && *s.ClientStall < 1 && value >= 1000
 		if m.name == series.Write && card.Tone == "fail" && stallEnded {

@@ -22,6 +22,7 @@ var pictures = map[status.MetadataState]Picture{
 	status.BeingMigrated:    {"are loading the metadata", "holds the metadata", "metadata migration", "to-kraft running", ""},
 	status.DualWriting:      {holds, keepsCopy, "dual write", "to-zookeeper", "kraft"},
 	status.DualWriteHalted:  {holds, "has the last copy", "✗ dual write has stopped", "to-zookeeper fail", "kraft"},
+	status.DualWriteDiffers: {holds, "has a copy that differs", "✗ the two sides differ", "to-zookeeper fail", "kraft"},
 	status.DualWriteUnknown: {holds, keepsCopy, "? dual write is not confirmed", "to-zookeeper unconfirmed", "kraft"},
 	status.InKRaft:          {holds, "is no longer used", "", "", "kraft"},
 	status.HolderUnknown:    {"", "", "? which side holds the metadata is unknown", "", ""},

@@ -16,9 +16,9 @@ func ribbon(s status.Status) []Stop {
 	}
 	current := -1
 	switch {
-	case s.Plan != nil && s.Plan.Suspends != "":
+	case s.Plan != nil && s.Plan.Suspends != "" && !s.Story.Back:
 		current = s.Plan.Suspends.Index()
-	case s.Plan != nil && !s.Plan.Revert:
+	case s.Plan != nil && !s.Plan.Revert && !s.Story.Back:
 		current = s.Plan.Phase.Index()
 	case s.Phase != nil:
 		current = s.Phase.Index()

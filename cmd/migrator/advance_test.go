@@ -107,7 +107,7 @@ func TestAdvanceEndsWithTheCodeThatScriptsRelyOn(t *testing.T) {
 		"an approval starts":                                    {answering{before: offered(cluster.Load), after: as(status.Executing)}, []string{"--digest", "d1"}, 0, "Running", ""},
 		"the first of two approvals waits for another person":   {answering{after: half}, []string{"--digest", "d1", "--wait"}, 4, "Needs approval", "ann approved the plan finalize; it still needs approval by bob"},
 		"waiting ends when a person is needed again": {answering{before: offered(cluster.Load), after: as(status.Executing), then: []status.Status{as(status.Executing), as(status.NeedsApproval)}},
-			[]string{"--digest", "d1", "--wait"}, 0, "Needs approval", " 1/1, "},
+			[]string{"--digest", "d1", "--wait"}, 0, "Needs approval", "phase initial, Needs approval"},
 		"waiting ends when it is finished": {answering{after: as(status.Executing), then: []status.Status{as(status.Finished)}}, []string{"--digest", "d1", "--wait"}, 0, "Finished", ""},
 		"waiting ends refused when it is blocked": {answering{after: as(status.Executing), then: []status.Status{as(status.Blocked)}},
 			[]string{"--digest", "d1", "--wait"}, 3, "Blocked", "stop-1 failed; look at broker 1"},

@@ -175,13 +175,6 @@ func writeNodes(b *strings.Builder, s status.Status) {
 	}
 }
 
-func phaseName(s status.Status) string {
-	if s.Phase == nil {
-		return "unknown"
-	}
-	return string(*s.Phase)
-}
-
 func utc(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") }
 
 func seconds(v float64) string {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -15,12 +16,15 @@ import (
 const (
 	maxProgressWidth = 120
 	// minCauseWidth is what a long command must leave of the headline.
-	minCauseWidth = 40
+	minCauseWidth = 60
 )
 
 // progress prints a line only when the step, the cause or the action changes. An age or a count
 // in the headline is no change.
-type progress struct{ last progressKey }
+type progress struct {
+	last progressKey
+	text string // without its time
+}
 
 type progressKey struct {
 	step, state, action string
@@ -30,9 +34,15 @@ type progressKey struct {
 }
 
 func (p *progress) line(s status.Status, now time.Time) (text string, changed bool) {
-	lead, _ := s.Lead()
+	lead, troubled := s.Lead()
+	if betweenSteps := s.Step == nil && s.Story.State == status.StoryWorking; betweenSteps && !troubled {
+		return "", false
+	}
 	key := progressKey{stepOf(s), stateOf(s), actionOf(s, maxProgressWidth), lead.ID, fmt.Sprint(lead.Nodes), s.Pausing}
-	changed, p.last = key != p.last, key
+	changed, p.last = key != p.last && oneLine(s, time.Time{}) != p.text, key
+	if changed {
+		p.text = oneLine(s, time.Time{})
+	}
 	return oneLine(s, now), changed
 }
 
@@ -54,13 +64,13 @@ func actionOf(s status.Status, width int) string {
 	if lead, _ := s.Lead(); len(s.Actions()) == 0 || lead.Transient {
 		return ""
 	}
-	commands := []string{cmdline.For(s.Name, "migrator status").String(), "migrator status"}
+	commands := []string{cmdline.For(s.Name, "migrator status").String()}
 	if first := s.Actions()[0].Command; first != nil && first.Verb != "copy" && first.Verb != "prepare" {
 		commands = slices.Insert(commands, 0, first.CLI)
 	}
 	const label = "Next: "
 	command, _ := lists.Find(commands, func(c string) bool { return len(label+c) < width })
-	return label + command
+	return label + cmp.Or(command, "migrator status")
 }
 
 // stepOf is "hybrid 3/7" while a plan runs, and else the phase.

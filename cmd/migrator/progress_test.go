@@ -14,6 +14,8 @@ func TestProgress_IsOneCalmLine(t *testing.T) {
 	const name = "payments-eu-central-production"
 	running := status.Status{Name: name, Story: status.Story{State: status.StoryWorking, Headline: "Restarting broker 2.", ToDo: "nothing"},
 		Plan: &status.Plan{Name: "hybrid", Running: true, Steps: []status.StepView{{State: "done"}, {State: "running"}, {State: "planned"}}}}
+	between := running
+	running.Step = &running.Plan.Steps[1]
 	troubled := func(id status.ConditionID, second int, command string) status.Status {
 		s, headline := running, fmt.Sprintf("Broker 2 has waited for %d s%s.", second, strings.Repeat(", and more", 30))
 		s.Story = status.Story{State: status.StoryWaiting, Problem: id, Headline: headline, Why: headline, ToDo: "Read the log."}
@@ -28,14 +30,15 @@ func TestProgress_IsOneCalmLine(t *testing.T) {
 			lines = append(lines, line)
 		}
 	}
+	show(between)
 	for second := range 60 {
-		show(troubled(status.StepSlow, second, "migrator retry x"))
+		show(troubled(status.StepSlow, second, "migrator retry"))
 	}
 	show(troubled(status.NodeDown, 0, "migrator node logs "+name+" --node 2"))
 	show(running)
 	show(running)
 
-	want := []string{"Next: migrator retry x", "Next: migrator status", "hybrid 2/3, Running: Restarting broker 2."}
+	want := []string{"Next: migrator retry", "Next: migrator status", "hybrid 2/3, Running: Restarting broker 2."}
 	if len(lines) != len(want) {
 		t.Fatalf("%q", lines)
 	}

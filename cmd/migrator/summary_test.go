@@ -20,7 +20,7 @@ import (
 
 var (
 	markup      = regexp.MustCompile(`<[^>]*>`)
-	escapeCodes = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]`)
+	escapeCodes = regexp.MustCompile(`\x1b\[[0-9;?]* ?[A-Za-z]`)
 )
 
 func words(text string) string {

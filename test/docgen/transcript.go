@@ -6,7 +6,7 @@ import (
 )
 
 var (
-	control = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]|\^D\x08\x08`)
+	control = regexp.MustCompile(`\x1b\[[0-9;?]* ?[A-Za-z]|\^D\x08\x08`)
 	figure  = regexp.MustCompile(`[0-9]+(?:[.,:][0-9]+)*`)
 	blanks  = regexp.MustCompile(`\s+`)
 )

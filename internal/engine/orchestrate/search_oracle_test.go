@@ -108,6 +108,7 @@ func ofNodes(ids []int32, is func(simcluster.NodeTruth) bool) fault {
 func hasNoProcess(n simcluster.NodeTruth) bool { return n.Process == 0 || n.Stopping }
 func hasProcess(n simcluster.NodeTruth) bool   { return n.Process != 0 }
 func isSilent(n simcluster.NodeTruth) bool     { return n.Mode == "" || n.Stopping }
+func isDown(n simcluster.NodeTruth) bool       { return n.Mode == "" }
 func lags(n simcluster.NodeTruth) bool         { return n.Lags }
 
 // since reports whether something was true at any moment from then on.
@@ -228,8 +229,14 @@ func (o *oracle) checkFaults(s status.Status, problems []status.Problem) {
 		mayRest := !n.Lost && (n.Role == cluster.Controller || runsPlan(s))
 		excused := n.Absent != "" || n.Idle && mayRest
 		name := fmt.Sprintf("node %d is down (lost: %t)", n.ID, n.Lost)
-		mustList(name, ofNodes([]int32{n.ID}, isSilent), !excused, func(p status.Problem) bool {
+		mustList(name, ofNodes([]int32{n.ID}, isDown), !excused, func(p status.Problem) bool {
 			return p.ID == status.NodeDown && slices.Contains(p.Nodes, n.ID)
+		})
+	}
+	for _, n := range s.Nodes {
+		shown := n.ISRFull != nil && !n.Idle && len(s.Overrides) == 0
+		mustList(fmt.Sprintf("broker %d lags", n.ID), ofNodes([]int32{n.ID}, lags), shown, func(p status.Problem) bool {
+			return p.ID == "lagging" && slices.Contains(p.Nodes, n.ID)
 		})
 	}
 	announced := s.Step != nil && len(s.Step.Impact) > 0 && s.Blocked == nil

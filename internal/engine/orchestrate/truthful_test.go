@@ -92,6 +92,19 @@ func TestStatus_SaysWhatWasObserved(t *testing.T) {
 			f.give(orchestrate.Retry)
 			f.expect("the end of the plan", isOffered("dual-write"))
 		},
+		"a lag outlasts a ZooKeeper outage": func(f *fixture) {
+			f.approveAndPause()
+			f.c.Lag(2, true)
+			time.Sleep(20 * time.Second)
+			f.c.ZooKeeper(0)
+			f.always(time.Minute, "the lag", func(s status.Status) bool { return s.Has("lagging") })
+		},
+		"a difference is not caught up": func(f *fixture) {
+			f.c.SetTopicInZooKeeper("orders", "retention.ms", "1")
+			if s := f.expect("the difference", raises(status.MetadataDiverged)); s.Metadata.State != status.DualWriteDiffers {
+				f.t.Errorf("%+v", s.Metadata)
+			}
+		},
 		"a lag has its own age": func(f *fixture) {
 			time.Sleep(2 * time.Minute)
 			began := time.Now()

@@ -42,6 +42,8 @@ func (s *Status) suggestRemedies(in *Input) {
 		switch c.Name {
 		case commands.Approve:
 			c.Suggested = c.Suggested && (s.Story.Problem == "" || s.Story.DiscouragesApproval())
+		case commands.Retire:
+			c.Suggested = c.Suggested && s.Story.Problem == ""
 		case commands.NodeRestore:
 			c.Suggested = c.Suggested || batchFails && in.Restoration.Allowed
 		case commands.Override: // migrator cannot repair an application

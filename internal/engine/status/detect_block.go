@@ -169,15 +169,21 @@ func nodesOfActions(actions []plan.Action) []int32 {
 
 // afterDownNodes puts the state of the nodes before an action that has failed ahead of their start.
 func (p Problem) afterDownNodes(in *Input, step plan.Step) Problem {
-	triedStart := func(a plan.Action) bool { return a.Kind == plan.Start && !in.State.Run.Actions[a.ID].Begun.IsZero() }
-	if len(p.revives) == 0 || slices.ContainsFunc(step.Actions, triedStart) {
+	nodesWith := func(kind plan.ActionKind, matches func(record.ActionState) bool) []int32 {
+		return nodesOfActions(lists.Filter(step.Actions, func(a plan.Action) bool {
+			return a.Kind == kind && matches(in.State.Run.Actions[a.ID])
+		}))
+	}
+	started := nodesWith(plan.Start, func(a record.ActionState) bool { return !a.Begun.IsZero() })
+	mayHang := nodesWith(plan.Stop, func(a record.ActionState) bool { return a.Status == record.Failed })
+	down := lists.Without(p.revives, lists.Without(mayHang, shutDown(in, mayHang)))
+	if len(down) == 0 || len(started) > 0 {
 		return p
 	}
-	stop := func(a plan.Action) bool { return a.Kind == plan.Stop && in.State.Run.Actions[a.ID].HasFailed() }
 	failure := p.Headline
-	if slices.ContainsFunc(step.Actions, stop) { // "did not stop" would be false
+	if len(nodesWith(plan.Stop, record.ActionState.HasFailed)) > 0 { // "did not stop" would be false
 		failure = "The process has exited, and the step has failed."
 	}
-	p.Headline, p.Cause = nodesAre(in, p.revives)+" down.", humanize.Sentences(uncapitalize(failure), humanize.Capitalize(p.Cause))
+	p.Headline, p.Cause = nodesAre(in, down)+" down.", humanize.Sentences(uncapitalize(failure), humanize.Capitalize(p.Cause))
 	return p
 }

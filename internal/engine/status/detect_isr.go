@@ -41,10 +41,12 @@ func describeLag(in *Input, _ []subject) Problem {
 	return p
 }
 
-// lagging counts partitions and names brokers, if they hold a step or would hold the offered plan.
+// lagging counts partitions and names brokers. A short lag that holds no plan is no problem.
 func (in *Input) lagging() Problem {
 	held := gateNames(lists.Filter(in.verdicts(gates.Fail), func(v gates.Judged) bool { return v.Profile().Has(gates.AboutISR) }))
-	if len(held) == 0 && in.Decision.Verb != phases.Ask || len(in.underReplicated().behind) == 0 {
+	holdsPlan := len(held) > 0 || in.Decision.Verb == phases.Ask
+	lasts := in.Monitor.first(func(t track) bool { return t.id == lagging }).age(in.Now) >= raiseAfter && !overrides(in, gates.AboutISR)
+	if !holdsPlan && !lasts || len(in.underReplicated().behind) == 0 {
 		return Problem{}
 	}
 	short := in.underReplicated()
@@ -56,6 +58,9 @@ func (in *Input) lagging() Problem {
 		Headline: "Waiting for " + names + " to rejoin the ISR.",
 		Cause:    humanize.Count(short.count, "under-replicated partition", "under-replicated partitions") + backlog,
 		Action:   "No action is needed yet. Replicas catch up automatically, and migrator reports it if they take more than a minute."}
+	if !holdsPlan {
+		p.rank = background
+	}
 	waited := in.Now.Sub(cmp.Or(failingSince(in, held), in.Now))
 	overdue := lagOverdue(in, held, waited, shrinking)
 	switch {
@@ -72,6 +77,9 @@ func (in *Input) lagging() Problem {
 	}
 	if step, _ := in.State.OpenStep(); len(step.Batch) > 0 && len(lists.Without(behind, step.Batch)) > 0 {
 		p.Cause += " (this step does not restart " + nodeList(*in, lists.Without(behind, step.Batch)) + ")"
+	}
+	if len(held) > 0 && overrides(in, gates.AboutISR) {
+		p.Cause += " (no override covers the gate " + held[0] + ")"
 	}
 	down := lists.Filter(unreachable(in, in.Inventory.Brokers), func(id int32) bool {
 		return slices.Contains(behind, id) && outageKindOf(in, id) != beingRestarted

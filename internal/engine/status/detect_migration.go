@@ -108,6 +108,9 @@ func unaccepted(in *Input, differences []string) []subject {
 func describeDivergence(in *Input, subjects []subject) Problem {
 	p := Problem{Headline: "ZooKeeper and the KRaft metadata log have diverged.", Gates: gates.Divergence.Gates(),
 		Cause: humanize.Sample([]string{truncateReason(subjects[0].name)}, len(subjects))}
+	if len(in.Monitor.differences) > 0 { // they are reported only after that time
+		p.Since = in.Now.Add(-divergedAfter)
+	}
 	if len(in.Monitor.resync.Direct) > 0 { // a failover would discard them
 		p.revert, p.traits = obstacle{availability: RevertUnsafe, note: "ZooKeeper has changes that the metadata log lacks"}, forbidsStops
 	}

@@ -106,9 +106,11 @@ func currentLeader(in *Input) string {
 // withoutQuorum is the effect of a quorum that does not commit.
 func withoutQuorum(in *Input) string { return quorum.Impact(quorumUnused(in)) }
 
+// quorumUnused asks the metadata log while ZooKeeper cannot say who the controller is.
 func quorumUnused(in *Input) bool {
-	holder, _ := in.Snapshot.Holder.Get()
-	return quorum.Unused(in.State.Phase, holder)
+	holder, read := in.Snapshot.Holder.Get()
+	beforeTakeover := in.State.Phase == cluster.Load && in.Snapshot.Log.Known() && !in.Snapshot.Migrated()
+	return quorum.Unused(in.State.Phase, holder) || !read && beforeTakeover
 }
 
 // leaderless reports that the controllers were asked, and that none leads.

@@ -86,8 +86,8 @@ func describeNodes(in *Input, ids []int32) Problem {
 	if !sameCause {
 		p.Cause = strings.Join(causes, "; ")
 	}
-	p.Nodes, p.Headline = ids, nodesAre(in, ids)+" down."
-	if len(byKind[processHangs])+len(byKind[hostSilent]) > 0 {
+	p.Nodes, p.Headline, p.Extent = ids, nodesAre(in, ids)+" down.", len(exited(in, ids))
+	if p.Extent < len(ids) && len(byKind[acceptedAsLost]) == 0 {
 		p.Headline = nodesAre(in, ids) + " unreachable."
 	}
 	return p

@@ -166,7 +166,7 @@ var kinds = []kind{
 		find: findMirrorBehind, describe: describeMirrorBehind},
 	{id: ServiceDown, severity: SeverityWarning, manual: standbySection, check: none}, // only a process without facts reports it
 	{id: zooKeeperDegraded, follows: []relation{from(ZooKeeperUnavailable), sameGate}, check: degradedZooKeeper},
-	{id: notConfirmed, check: unconfirmed},
+	{id: notConfirmed, follows: []relation{sameNodes, whileWaiting}, check: unconfirmed},
 	{id: diskEmpty, manual: "brokers.md#replace-a-disk", traits: forbidsStops, check: emptiedBroker},
 	{id: StepBlocked, manual: blocksSection, follows: []relation{failedNode}, check: blockedStep}, // any of the others may be its cause
 	{check: overriddenGates},

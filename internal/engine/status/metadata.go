@@ -18,6 +18,7 @@ const (
 	DualWriting      MetadataState = "dual-write"
 	InKRaft          MetadataState = "kraft"
 	DualWriteHalted  MetadataState = "dual-write-stopped"
+	DualWriteDiffers MetadataState = "dual-write-differs"
 	DualWriteUnknown MetadataState = "dual-write-unknown"
 	HolderUnknown    MetadataState = "unknown"
 )
@@ -44,6 +45,8 @@ func metadataOf(in *Input, detected []Problem) Metadata {
 		return Metadata{State: HolderUnknown}
 	case halted:
 		return Metadata{State: DualWriteHalted}
+	case slices.ContainsFunc(detected, current(MetadataDiverged)), diverged(in):
+		return Metadata{State: DualWriteDiffers}
 	case measured:
 		return Metadata{DualWriting, &behind}
 	default:

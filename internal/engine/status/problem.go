@@ -44,7 +44,7 @@ type Problem struct {
 	Accepted   bool `json:"accepted,omitempty"`   // by an operator, so it holds nothing and does not alert
 	Reminder   bool `json:"reminder,omitempty"`   // it is not urgent, and its headline includes the remedy
 
-	Extent        int `json:"-"` // how many nodes, partitions or entities it affects
+	Extent        int `json:"-"` // grows with what it affects, so that an incident keeps its worst headline
 	kind          *kind
 	rank          rank
 	causeID       string // set if it holds the migration; see Story.CauseID

@@ -32,11 +32,12 @@ func restartDetail(in Input, step plan.Step) string {
 	return ""
 }
 
-// stillStopping are the nodes whose stop has begun and not ended.
+// stillStopping are the nodes whose stop has begun, and whose exit has not been seen.
 func stillStopping(in Input, step plan.Step) []int32 {
-	return nodesOfActions(lists.Filter(step.Actions, func(a plan.Action) bool {
+	ids := nodesOfActions(lists.Filter(step.Actions, func(a plan.Action) bool {
 		return a.Kind == plan.Stop && in.State.Run.Actions[a.ID].AwaitsOutcome()
 	}))
+	return lists.Without(ids, shutDown(&in, ids))
 }
 
 // pausing acknowledges a pause that waits for the open step.
@@ -70,4 +71,9 @@ func afterRevert(in Input, out Story) Story {
 	out.Headline, out.Why = fmt.Sprintf("Reverted to %s at %s.", to, formatClock(in.State.RevertedAt)), "the revert is complete"
 	out.ToDo = "Review and approve the next plan only if you want to migrate again."
 	return out
+}
+
+// shutDown also asks the server log, because systemd calls a unit inactive as soon as its stop begins.
+func shutDown(in *Input, ids []int32) []int32 {
+	return lists.Filter(exited(in, ids), func(id int32) bool { return orZero(in.Snapshot.Lines[id]).ShutDown })
 }

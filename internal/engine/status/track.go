@@ -72,7 +72,7 @@ func (t track) observe(in *Input, at time.Time) track {
 // raised describes the condition, which keeps the start that it had when it was raised.
 func (t track) raised(in *Input, subjects []subject, began time.Time) Problem {
 	p := t.describe(in, subjects)
-	p.ID, p.Severity, p.Raised, p.Nodes, p.Extent = t.id, t.severity, true, sampleIDs(p.Nodes), len(subjects)
+	p.ID, p.Severity, p.Raised, p.Nodes, p.Extent = t.id, t.severity, true, sampleIDs(p.Nodes), p.Extent+len(subjects)
 	p.Since = cmp.Or(cmp.Or(t.active, &p).Since, began)
 	if t.severity == SeverityCritical {
 		p.rank = outage

@@ -109,6 +109,9 @@ func (b *builder) take(before record.State, e record.Event) {
 		b.takeCondition(*body.Condition)
 	case body.Accepted != nil:
 		a := body.Accepted
+		if before.Blocked != nil {
+			b.pack.Blocked[len(b.pack.Blocked)-1].Waived = true
+		}
 		b.pack.Accepted = append(b.pack.Accepted, Accepted{At: e.Time, By: e.Actor, Gate: a.Gate, Subjects: a.Subjects, Reason: a.Reason, Attempt: e.Attempt})
 	case body.Drill != nil:
 		shown := body.Drill.Shown()

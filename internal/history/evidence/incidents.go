@@ -64,7 +64,7 @@ func incidents(conditions []record.Condition, blocks []Blocked) []Incident {
 			previous.Until, previous.Recurrences = *cmp.Or(b.Until, new(time.Time)), previous.Recurrences+1
 			continue
 		}
-		conditions = append(conditions, record.Condition{ID: BlockID, Headline: b.Headline, Cause: b.What,
+		conditions = append(conditions, record.Condition{ID: BlockID, Headline: b.Headline, Cause: b.What, Waived: b.Waived,
 			Since: b.At, Until: *cmp.Or(b.Until, new(time.Time))})
 	}
 	slices.SortStableFunc(conditions, func(a, b record.Condition) int { return a.Since.Compare(b.Since) })

@@ -186,6 +186,8 @@ type Blocked struct {
 	ToDo     string     `json:"to_do"`
 	Until    *time.Time `json:"until"`
 	By       string     `json:"by"` // who lifted it
+	// Waived: an operator has overridden a gate, or declared a broker lost, while it lasted.
+	Waived bool `json:"waived,omitempty"`
 	// Repeated: the previous block has returned after a retry.
 	Repeated bool `json:"repeated,omitempty"`
 }

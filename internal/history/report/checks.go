@@ -89,7 +89,9 @@ func lastPlan(p evidence.Pack) evidence.Plan {
 			return plan
 		}
 	}
-	return p.Plans[len(p.Plans)-1]
+	// A restoration begins after the plan that it suspends, but ends before it.
+	plans := slices.SortedStableFunc(slices.Values(p.Plans), func(a, b evidence.Plan) int { return a.Ended.Compare(*b.Ended) })
+	return plans[len(plans)-1]
 }
 
 // stepsOf returns the steps that were opened under the i-th plan.

@@ -34,3 +34,11 @@ func TestChecks_SayWhatARevertHasVoided(t *testing.T) {
 		}
 	}
 }
+
+func TestProgress_ARestorationDoesNotHideItsRevert(t *testing.T) {
+	at := time.Date(2027, 1, 2, 3, 0, 0, 0, time.UTC)
+	plans := []evidence.Plan{{Name: "back-to-initial", Revert: true, Ended: new(at.Add(time.Hour))}, {Name: "node-restore", Ended: &at}}
+	if got := progressOf(evidence.Pack{Plans: plans}); got.Label != "Reverted" {
+		t.Errorf("%+v", got)
+	}
+}

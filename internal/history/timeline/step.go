@@ -126,6 +126,14 @@ func (t *builder) updateDetail(done time.Time) {
 	t.events[s.eventIndex].Detail = strings.Join(parts, ", ")
 }
 
+// interruptStep ends the step of a plan that another one replaces.
+func (t *builder) interruptStep() {
+	if t.open != nil {
+		event := &t.events[t.open.eventIndex]
+		event.Text, event.End, t.open = "did not finish the step: "+event.Text, Warned, nil
+	}
+}
+
 // failStep marks the open step as failed. It returns false if no step is open.
 func (t *builder) failStep(reason string) bool {
 	if t.open == nil {

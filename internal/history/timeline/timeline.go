@@ -65,7 +65,8 @@ type builder struct {
 // List converts journal entries to events, oldest first.
 func List(events []record.Event) []Event {
 	t := &builder{}
-	for entry := range record.Replay(events) {
+	for entry, misfit := range record.Replay(events) {
+		_ = misfit // the status reports a damaged journal, and its history helps to repair it
 		t.plan, t.running = entry.Plan(), runningPlan(entry.After)
 		t.applyEntry(entry.Event)
 		if entry.EndsPlan() && t.plan.Is(plan.NodeRole) {
@@ -103,6 +104,7 @@ func (t *builder) applyEntry(e record.Event) {
 		if t.approvals++; t.plan.Is(plan.NodeRole) {
 			t.suspended, t.open = cmp.Or(t.open, t.suspended), nil
 		} else {
+			t.interruptStep()
 			t.suspended, t.soak.started = nil, false
 		}
 		t.addEvent(e, Said, "", "approved %s (digest %.8s)", planName(t.plan.Called()), t.plan.Digest)
@@ -194,14 +196,14 @@ func (t *builder) addNotice(e record.Event) {
 	}
 }
 
-// addBlocked marks the open step as failed, or adds a separate event if no step is open.
+// addBlocked marks the open step as failed. A block for another reason is a separate event.
 func (t *builder) addBlocked(e record.Event) {
 	b := e.Body.Blocked
 	reason := cmp.Or(b.Why, b.What)
 	if b.Headline != "" {
 		reason = strings.TrimSpace(b.Headline + " " + humanize.Sentence(b.Why))
 	}
-	if !t.failStep(reason) {
+	if ofCluster := b.Step == "" && len(b.Exited) == 0; ofCluster || !t.failStep(reason) {
 		t.addEvent(e, Failed, reason, "the migration was blocked")
 	}
 }

@@ -177,3 +177,12 @@ func TestList_ReportsTheEndOfAnOverriddenStop(t *testing.T) {
 		t.Errorf("the history is %q", got)
 	}
 }
+
+func TestList_ABlockOfTheClusterDoesNotFailTheStep(t *testing.T) {
+	got := renderLines(approved("ann"), entryAt(0, record.KindOpened, record.Body{Opened: &record.Opened{Step: "roll-2"}}),
+		entryAt(1, record.KindBlocked, record.Body{Blocked: &record.Blocked{Gate: "inventory", What: "broker 12 is not listed"}}),
+		entryAt(2, record.KindStepDone, record.Body{StepDone: &record.StepDone{Step: "roll-2"}}))
+	if len(got) != 3 || !strings.Contains(got[1], "restarted broker 2") || !strings.Contains(got[2], "was blocked") {
+		t.Errorf("%q", got)
+	}
+}

@@ -140,10 +140,12 @@ func retryAfterRestoration(t *testing.T, d *Demo) {
 			t.Fatal(err)
 		}
 	}
+	headline := "was restored"
 	if s := d.cluster(Name).machine.Status(); s.Blocked != nil && s.Plan.Name == "node-restore" {
+		headline = "runs again"
 		retry()
 	}
-	awaitHeadline(t, d, Name, "was restored")
+	awaitHeadline(t, d, Name, headline)
 	retry()
 }
 
