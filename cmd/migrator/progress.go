@@ -16,7 +16,7 @@ import (
 const (
 	maxProgressWidth = 120
 	// minCauseWidth is what a long command must leave of the headline.
-	minCauseWidth = 60
+	minCauseWidth = 45
 )
 
 // progress prints a line only when the step, the cause or the action changes. An age or a count

@@ -104,7 +104,7 @@ func Progress(s status.Status) string {
 	if p := s.Story.Progress; p != nil {
 		out += fmt.Sprintf(", %d of %d %s done", p.Done, p.Of, p.Unit)
 	}
-	if s.Story.Problem == "" {
+	if s.Story.State == status.StoryWorking && s.Story.Problem == "" {
 		return lists.Join(", ", out, s.TimeLeft())
 	}
 	return out
