@@ -87,7 +87,8 @@ func findStoppedApplications(in *Input) reading {
 }
 
 func describeStoppedApplications(in *Input, subjects []subject) Problem {
-	all := lists.Filter(in.Traffic.Incidents, func(i traffic.Incident) bool { return slices.Contains(subjects, subject{name: i.Subject()}) })
+	wanted := lists.Set(subjects)
+	all := lists.Filter(in.Traffic.Incidents, func(i traffic.Incident) bool { return wanted[subject{name: i.Subject()}] })
 	first := max(0, slices.IndexFunc(all, func(i traffic.Incident) bool { return i.Critical }))
 	i := all[first]
 	gate := gates.GateOfIncident(i)

@@ -146,7 +146,8 @@ func describeCanaryStall(in *Input, _ []subject) Problem {
 // latestRestart is the broker that migrator has restarted last, or else the first one.
 func latestRestart(in *Input) int32 {
 	restarted := func(n cluster.Node) time.Time { return in.State.Nodes[n.ID].Restarted }
-	return slices.MaxFunc(in.Inventory.Brokers, func(a, b cluster.Node) int { return restarted(a).Compare(restarted(b)) }).ID
+	brokers := append(slices.Clip(in.Inventory.Brokers), cluster.Node{}) // all may be lost
+	return slices.MaxFunc(brokers, func(a, b cluster.Node) int { return restarted(a).Compare(restarted(b)) }).ID
 }
 
 // findCanaryStartFailure covers a service that starts in the middle of an outage.

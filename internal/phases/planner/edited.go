@@ -29,7 +29,7 @@ func (b *Builder) noteEdits() {
 	}
 	for _, keys := range slices.Sorted(maps.Keys(byKeys)) {
 		b.Steps[0].Warnings = append(b.Steps[0].Warnings, fmt.Sprintf("The restart also applies an edit of %s since the last plan: %s.",
-			cluster.Broker.NameNodes(byKeys[keys]), keys))
+			cluster.Role("node").NameNodes(byKeys[keys]), keys))
 	}
 }
 
