@@ -203,8 +203,10 @@ func TestBanner_LeadsToTheOverrideOfAStoppedApplication(t *testing.T) {
 	do(t, tab, chromedp.SendKeys(`details[open] [name=reason]`, "it was decommissioned"))
 	submit(t, tab, "details[open] .approve button")
 	api.await(func(s status.Status) bool {
-		return slices.Contains(s.Reminders(), "group billing is still stopped, after an override")
+		return slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return p.ID == status.ApplicationStopped && p.Accepted })
 	})
+	do(t, tab, chromedp.Navigate(s.url("/")))
+	expectText(t, tab, "#banner", "Accepted: Group billing")
 }
 
 func TestEdits_GetTheirOwnFilesAndCancelAScheduleVisibly(t *testing.T) {
