@@ -41,7 +41,9 @@ func API(description []byte) (string, error) {
 	}
 	p := newPage("API", "The HTTP API offers everything that the dashboard and the CLI do, at the same address. `GET /api/v1/openapi.json` describes every response in full (OpenAPI 3.1). [Compatibility](compatibility.md) states which fields are stable.")
 	p.code("sh", "curl -s -H \"Authorization: Bearer $MIGRATOR_TOKEN\" http://127.0.0.1:8420/api/v1/migrations/payments | jq .story")
-	p.paragraph("- If the service uses tokens, every request except `/healthz` needs one, either as shown above or as the HTTP Basic password with any user name. Use a viewer's token for read-only clients.\n" +
+	p.paragraph("- If the service uses tokens, every request except `/healthz` and the static files needs one, " +
+		"either as shown above or as the HTTP Basic password with any user name. " +
+		"Use a viewer's token for read-only clients.\n" +
 		"- Responses have an `ETag`. Send it in `If-None-Match` to avoid receiving unchanged data.\n" +
 		"- An error is a problem document (RFC 9457) with a `detail` message, a `code`, and `exit`, the corresponding CLI [exit code](commands.md#exit-codes). If a digest is missing or outdated, `plan` contains the plan to review.")
 	p.heading("Routes")
