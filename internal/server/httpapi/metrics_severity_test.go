@@ -83,12 +83,17 @@ func (w withNeighbor) Machine(name string) (Machine, bool) {
 func TestMetrics_IsolateAFailingMigration(t *testing.T) {
 	invalid := waiting()
 	invalid.publish(func(s *status.Status) { s.Soak = &status.Soak{Phase: "\xff"} })
+	duplicate := waiting()
+	duplicate.publish(func(s *status.Status) {
+		s.Problems = []status.Problem{{ID: status.NodeDown, Raised: true}, {ID: status.NodeDown, Raised: true}}
+	})
 	for name, tt := range map[string]struct {
 		odd  Machine
 		want string
 	}{
-		"status panics": {(*stub)(nil), `migrator_scrape_error{migration="odd"} 1`},
-		"invalid label": {invalid, `migrator_scrape_error{migration="odd"} 1`},
+		"status panics":    {(*stub)(nil), `migrator_scrape_error{migration="odd"} 1`},
+		"invalid label":    {invalid, `migrator_scrape_error{migration="odd"} 1`},
+		"duplicate sample": {duplicate, `migrator_condition{condition="node-down",migration="odd"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, err := New(withNeighbor{one{waiting()}, tt.odd}, Options{Listen: "127.0.0.1:0"})

@@ -76,8 +76,7 @@ func (api *eventsAPI) migration() config.Migration {
 // restart after each status.
 func (api *eventsAPI) playOutage(t *testing.T) {
 	outage := with(status.QuorumUnavailable, status.NodeDown)
-	outage.Conditions()[0].Headline = strings.Repeat("ü"+hostile, 20000)
-	outage.Problems[0].Headline = outage.Conditions()[0].Headline
+	outage.Problems[0].Headline = strings.Repeat("ü"+hostile, 20000)
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		for _, s := range []status.Status{with(status.NodeDown), outage, changed(with(status.NodeDown), blockedAt(noon)), with(status.NodeDown), with()} {
