@@ -41,7 +41,8 @@ func EffectiveConfigs(s record.State, step plan.Step, snap facts.Snapshot, conte
 		}
 	}
 	for _, d := range step.Diffs { // no gate has checked these edits, so those that can lose records still hold the plan
-		rewritten[d.Node] = append(rewritten[d.Node], lists.Without(d.Edited, gates.ImportantKeys())...)
+		harmless := slices.DeleteFunc(lists.Without(d.Edited, gates.ImportantKeys()), configgen.GovernsDeletion)
+		rewritten[d.Node] = append(rewritten[d.Node], harmless...)
 	}
 	return gates.NewEffectiveConfig(reported, rewritten)
 }

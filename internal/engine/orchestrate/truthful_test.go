@@ -159,12 +159,17 @@ func TestStatus_AHarmlessEditIsNoLostConfig(t *testing.T) {
 
 func TestStatus_AnEditThatRisksRecordsStillHoldsThePlan(t *testing.T) {
 	t.Parallel()
-	checkpointAt(t, "load").forkUnaudited(t, func(f *fixture) {
-		f.c.EditLine(2, "min.insync.replicas=1")
-		time.Sleep(time.Minute)
-		ok, last := f.attend(10*time.Minute, fails(gates.SettingsInForce), f.approveOffers)
-		f.require("the gate", ok, last)
-	})
+	edits := []string{"min.insync.replicas=1", "log.retention.ms=1000", "offsets.retention.minutes=1", "log.cleaner.delete.retention.ms=1"}
+	for _, edit := range edits {
+		t.Run(edit, func(t *testing.T) {
+			checkpointAt(t, "load").forkUnaudited(t, func(f *fixture) {
+				f.c.EditLine(2, edit)
+				time.Sleep(time.Minute)
+				ok, last := f.attend(10*time.Minute, fails(gates.SettingsInForce), f.approveOffers)
+				f.require("the gate", ok, last)
+			})
+		})
+	}
 }
 
 func TestRevert_VoidsTheSoakAndIsNoMetadataStall(t *testing.T) {
