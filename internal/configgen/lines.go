@@ -4,8 +4,9 @@ package configgen
 // java.util.Properties.load: \n, \r and \r\n end a line, an odd number of
 // backslashes continues it, and comments never continue.
 type lineReader struct {
-	raw []byte
-	off int
+	last logicalLine // the next line reuses its buffers
+	raw  []byte
+	off  int
 }
 
 // logicalLine is one entry's text without terminators, continuation
@@ -33,7 +34,8 @@ func (l *logicalLine) drop() int {
 }
 
 func (r *lineReader) next() (logicalLine, bool) {
-	l := logicalLine{open: noBackslash}
+	l := logicalLine{open: noBackslash, chars: r.last.chars[:0], at: r.last.at[:0]}
+	defer func() { r.last = l }()
 	skipBlanks, continued, backslash := true, false, false
 	lineStart, cut := r.off, noBackslash
 	for r.off < len(r.raw) {
