@@ -16,10 +16,17 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// ExpectedFiles returns the hashes that the nodes' files must have. After the migration, no command
-// accepts an edit, so every file for KRaft mode is the operator's own.
-func ExpectedFiles(s record.State, snap facts.Snapshot) map[int32]string {
+// ExpectedFiles returns the hashes that the nodes' files must have. An operator may edit a file that
+// no plan has written, unless the edit can lose records. After the migration, no command accepts an
+// edit, so every file for KRaft mode is the operator's own.
+func ExpectedFiles(s record.State, snap facts.Snapshot, stored planner.Contents, memo *planner.Memo) map[int32]string {
 	files := s.Expected()
+	for id, recorded := range s.Nodes.Files() {
+		file, _ := snap.Files[id].Get()
+		if s.Run == nil && s.Provisioned() && slices.ContainsFunc(memo.EditedKeys(recorded, file, stored), risksRecords) {
+			files[id] = recorded
+		}
+	}
 	for _, id := range s.BesideRestoration() { // their step judges them again afterward
 		delete(files, id)
 	}
@@ -30,11 +37,16 @@ func ExpectedFiles(s record.State, snap facts.Snapshot) map[int32]string {
 	return files
 }
 
+func risksRecords(key string) bool {
+	return slices.Contains(gates.ImportantKeys(), key) || configgen.GovernsDeletion(key)
+}
+
 // Edits classifies the files that differ from the journal. It reuses the results of the last poll.
-func Edits(s record.State, snap facts.Snapshot, stored planner.Contents, last map[int32]gates.Edit) map[int32]gates.Edit {
+func Edits(s record.State, snap facts.Snapshot, expected map[int32]string, stored planner.Contents,
+	last map[int32]gates.Edit) map[int32]gates.Edit {
 	edits := map[int32]gates.Edit{}
 	open, _ := s.OpenStep()
-	for id, want := range ExpectedFiles(s, snap) {
+	for id, want := range expected {
 		file, read := snap.Files[id].Get()
 		beingWritten := slices.Contains(open.Batch, id) && !AwaitsAdmission(s)
 		if !read || file.SHA256 == want || beingWritten || s.Nodes[id].Lost {

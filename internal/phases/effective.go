@@ -3,7 +3,6 @@ package phases
 import (
 	"slices"
 
-	"migrator/internal/base/lists"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -40,9 +39,8 @@ func EffectiveConfigs(s record.State, step plan.Step, snap facts.Snapshot, conte
 			rewritten[*a.Node] = keys
 		}
 	}
-	for _, d := range step.Diffs { // no gate has checked these edits, so those that can lose records still hold the plan
-		harmless := slices.DeleteFunc(lists.Without(d.Edited, gates.ImportantKeys()), configgen.GovernsDeletion)
-		rewritten[d.Node] = append(rewritten[d.Node], harmless...)
+	for _, d := range step.Diffs {
+		rewritten[d.Node] = append(rewritten[d.Node], d.Edited...)
 	}
 	return gates.NewEffectiveConfig(reported, rewritten)
 }

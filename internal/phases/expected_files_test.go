@@ -20,7 +20,7 @@ func TestExpectedFiles_LeaveKRaftFilesToTheOperatorAfterTheMigration(t *testing.
 		node.File, node.Wrote = "recorded", true
 		s.Nodes[1], s.Finished = node, tt.finished
 		snap := facts.Snapshot{Files: map[int32]facts.Fact[facts.File]{1: facts.Known(facts.File{Exists: true, SHA256: "edited", Mode: tt.mode}, "test", time.Now())}}
-		if _, compared := ExpectedFiles(s, snap)[1]; compared != tt.compared {
+		if _, compared := ExpectedFiles(s, snap, nil, nil)[1]; compared != tt.compared {
 			t.Errorf("%+v: compared is %v", tt, compared)
 		}
 	}

@@ -46,7 +46,7 @@ func (in *Input) NodesToRestart(on string) ([]int32, error) {
 		return []int32{*id}, nil
 	}
 	inv := in.Inventory
-	if !in.provisioned() {
+	if !in.State.Provisioned() {
 		inv.Controllers = nil
 	}
 	ids := cluster.IDs(map[string][]cluster.Node{"brokers": inv.Brokers, "controllers": inv.Controllers, "all": inv.Nodes()}[on])
@@ -54,10 +54,6 @@ func (in *Input) NodesToRestart(on string) ([]int32, error) {
 		return nil, errors.New("the controllers have not been provisioned")
 	}
 	return ids, nil
-}
-
-func (in *Input) provisioned() bool {
-	return in.State.Phase != cluster.Initial || in.State.Did(string(cluster.Initial))
 }
 
 // RestartGroups are the targets of a restart beside single nodes.

@@ -63,7 +63,8 @@ func endedPlans(migration string, s record.State, edits []record.Edit) (warnings
 // judgeEdits checks the edited files again only after a change, because that parses every file.
 func (e *evaluator) judgeEdits() {
 	last := e.Edits
-	e.Edits = phases.Edits(e.rec.state, e.Snapshot, e.deps.Blobs.Get, last)
+	e.expectedFiles = phases.ExpectedFiles(e.rec.state, e.Snapshot, e.deps.Blobs.Get, &e.memo)
+	e.Edits = phases.Edits(e.rec.state, e.Snapshot, e.expectedFiles, e.deps.Blobs.Get, last)
 	unchanged := maps.EqualFunc(last, e.Edits, func(a, b gates.Edit) bool { return a.After == b.After && a.Finalizes == b.Finalizes })
 	if !unchanged || e.editsSeq != e.rec.state.Seq {
 		in := e.Situation

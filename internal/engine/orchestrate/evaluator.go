@@ -39,8 +39,9 @@ type evaluator struct {
 	memo         planner.Memo
 	watch        *traffic.Watch
 
-	editRisks []gates.EditRisk
-	editsSeq  uint64 // the state.Seq for which editRisks were computed
+	expectedFiles map[int32]string
+	editRisks     []gates.EditRisk
+	editsSeq      uint64 // the state.Seq for which editRisks were computed
 
 	partitionCount int // last known value
 }

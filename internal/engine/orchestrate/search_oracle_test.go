@@ -110,6 +110,7 @@ func hasProcess(n simcluster.NodeTruth) bool   { return n.Process != 0 }
 func isSilent(n simcluster.NodeTruth) bool     { return n.Mode == "" || n.Stopping }
 func isDown(n simcluster.NodeTruth) bool       { return n.Mode == "" }
 func lags(n simcluster.NodeTruth) bool         { return n.Lags }
+func mayLag(n simcluster.NodeTruth) bool       { return n.Lags || n.Offline }
 
 // since reports whether something was true at any moment from then on.
 func (o *oracle) since(from time.Time, f fault) bool {
@@ -201,7 +202,7 @@ func noZooKeeper(t simcluster.Truth) bool { return t.NoZooKeeper }
 // faultBehind is nil for a kind that the history does not show.
 func faultBehind(p status.Problem) fault {
 	return map[status.ConditionID]fault{
-		status.NodeDown: ofNodes(p.Nodes, isSilent), status.BrokersUnavailable: ofNodes(p.Nodes, isSilent), "lagging": ofNodes(p.Nodes, lags),
+		status.NodeDown: ofNodes(p.Nodes, isSilent), status.BrokersUnavailable: ofNodes(p.Nodes, isSilent), "lagging": ofNodes(p.Nodes, mayLag),
 		status.PartitionsOffline: offline, status.ZooKeeperUnavailable: noZooKeeper,
 	}[p.ID]
 }

@@ -157,16 +157,25 @@ func TestStatus_AHarmlessEditIsNoLostConfig(t *testing.T) {
 	})
 }
 
-func TestStatus_AnEditThatRisksRecordsStillHoldsThePlan(t *testing.T) {
+func TestEdit_ThatRisksRecordsNeedsAcceptanceBeforeTheFirstRestart(t *testing.T) {
 	t.Parallel()
-	edits := []string{"min.insync.replicas=1", "log.retention.ms=1000", "offsets.retention.minutes=1", "log.cleaner.delete.retention.ms=1"}
+	edits := []string{"min.insync.replicas=1", "log.retention.hours=1", "offsets.retention.minutes=1", "log.cleaner.delete.retention.ms=1"}
 	for _, edit := range edits {
 		t.Run(edit, func(t *testing.T) {
-			checkpointAt(t, "load").forkUnaudited(t, func(f *fixture) {
+			checkpointAt(t, "load").fork(t, func(f *fixture) {
 				f.c.EditLine(2, edit)
+				f.c.EditLine(3, "num.io.threads=16") // needs no acceptance
 				time.Sleep(time.Minute)
-				ok, last := f.attend(10*time.Minute, fails(gates.SettingsInForce), f.approveOffers)
-				f.require("the gate", ok, last)
+				_, held := f.attend(5*time.Minute, func(s status.Status) bool { return s.Step != nil }, f.approveOffers)
+				asks := strings.Contains(held.Story.Headline, "of broker 2 was") && strings.Contains(banner(held), "migrator node accept")
+				if held.Step != nil || !asks {
+					f.t.Fatalf("the plan is not held for the edit: %s", banner(held))
+				}
+				f.node("accept", 2)
+				ok, last := f.attend(10*time.Minute, isOffered("hybrid"), f.approveOffers)
+				f.require("the end of load", ok, last)
+				key, value, _ := strings.Cut(edit, "=")
+				f.runsWith(2, key, value)
 			})
 		})
 	}

@@ -12,7 +12,9 @@ import (
 
 // view is what the gates may look at now.
 func (e *evaluator) view(now time.Time) gates.View {
-	v := gates.View{Snapshot: e.Snapshot, Settings: phases.GateSettings(e.rec.live, e.rec.state.ClusterID, e.Snapshot, &e.memo), Phase: e.rec.state.Phase, Onward: e.rec.state.Onward, Expected: phases.ExpectedFiles(e.rec.state, e.Snapshot), Short: e.rec.state.Short,
+	v := gates.View{Snapshot: e.Snapshot, Settings: phases.GateSettings(e.rec.live, e.rec.state.ClusterID, e.Snapshot, &e.memo),
+		Phase: e.rec.state.Phase, Onward: e.rec.state.Onward,
+		Expected: e.expectedFiles, Short: e.rec.state.Short,
 		Accepted: e.rec.state.Accepted, DrillsWanted: e.cfg.Drill.Kinds, DrillsPassed: e.rec.state.PassedDrills(e.cfg.Drill.Counted(cluster.DualWrite)),
 		Kept: e.kept, Stopped: e.rec.state.Stopped(), Now: now, Memory: e.memory,
 		Soak: gates.Soak{Required: e.cfg.Soak(cluster.DualWrite), Elapsed: e.rec.clock.Elapsed, Running: e.rec.state.Soak != nil,

@@ -59,6 +59,8 @@ type Input struct {
 	CanaryError   string // why the canary, which should run, could not be started
 
 	leader      facts.Fact[facts.LeaderView]
+	quorum      quorum.Summary
+	admitting   bool // the open step still waits for its gates
 	stopped     []int32
 	impairments []gates.Impairment
 	held        bool // a pause or a hold keeps the open step from beginning, so its nodes should be up
@@ -77,6 +79,7 @@ func (in *Input) prepare() {
 	in.Inventory, in.stopped = in.Config.Inventory(), in.State.Stopped()
 	in.held = in.Hold != nil || phases.Paused(in.State)
 	in.leader = in.Snapshot.Leader(in.Inventory.Controllers)
+	in.quorum, in.admitting = in.Pulse.Judge(in.Snapshot, in.Inventory.Controllers), phases.AwaitsAdmission(in.State)
 	in.impairments = gates.Impairments(&in.Snapshot, in.Inventory)
 }
 

@@ -148,7 +148,7 @@ func (in *Input) recordedFile(id int32) ([]byte, bool) {
 }
 
 func (in *Input) fileChanged(id int32) bool {
-	_, changed := in.changedFile(id)
+	_, changed := in.Edits[id]
 	return changed
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -15,7 +14,7 @@ import (
 
 // notReady counts the blocking findings of preflight.
 func notReady(in *Input, _ []Problem) []Problem {
-	gated := in.State.Run == nil && in.State.Phase == cluster.Initial && !in.State.Did(string(cluster.Initial))
+	gated := in.State.Run == nil && !in.State.Provisioned()
 	headline, state := "Not ready to migrate: ", ""
 	if a := in.Course.Adoption; a != nil {
 		gated, headline, state = slices.Contains(a.Plan.Enter, gates.Preflight), "Not ready to adopt the migration: ", adoptionState(in)

@@ -6,6 +6,7 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -21,7 +22,7 @@ func TestDualWriteStall_AdvisesOnlyASafeFailover(t *testing.T) {
 		"a follower lacks the flag": func(in *Input) { in.Snapshot.API[3002] = known(facts.API{}) },
 		"the leader is unknown":     func(in *Input) { in.leader = facts.Fact[facts.LeaderView]{} },
 		"a follower lags":           func(in *Input) { in.leader = leaderAt(100_000) },
-		"a file was edited":         func(in *Input) { in.State.Nodes = record.Nodes{3001: {File: "other"}} },
+		"a file was edited":         func(in *Input) { in.Edits = map[int32]gates.Edit{3001: {Before: "other"}} },
 		"a file is unreadable":      func(in *Input) { delete(in.Snapshot.Files, 3001) },
 		"finalize is running":       func(in *Input) { in.State.Run = &record.Run{Plan: plan.Plan{Phase: cluster.Finalize}} },
 		"two controllers":           func(in *Input) { in.Inventory.Controllers = in.Inventory.Controllers[:2] },

@@ -71,7 +71,7 @@ func describeMissedTakeover(in *Input, p Problem, id int32) Problem {
 	if len(phases.Strays(in.State, in.Snapshot, in.Inventory)) > 0 {
 		return p.askingForPlan(in)
 	}
-	if in.fileChanged(id) && in.State.Expected()[id] != "" {
+	if in.fileChanged(id) {
 		p.Action = "Restore its properties file, which " + cmdline.For(in.Name, "migrator node file --node %v", id).Code() + " prints. The status then offers its restart."
 		return p
 	}

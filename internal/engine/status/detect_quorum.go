@@ -26,7 +26,7 @@ func quorumRequired(in *Input) bool {
 }
 
 func findQuorumOutage(in *Input) reading {
-	q := in.Pulse.Judge(in.Snapshot, in.Inventory.Controllers)
+	q := in.quorum
 	idle := q.Verdict == quorum.Wedged && q.Headroom >= 0 && idlesSilently(in)
 	return when(!q.Verdict.Commits() && !idle).while(quorumRequired(in))
 }
@@ -47,7 +47,7 @@ func quorumOf(in *Input) *quorum.Summary {
 	if !in.Seen || len(in.Snapshot.Quorum) == 0 || in.State.Phase.Index() <= cluster.Initial.Index() || anyController(in, in.stopped) {
 		return nil
 	}
-	return new(in.Pulse.Judge(in.Snapshot, in.Inventory.Controllers))
+	return new(in.quorum)
 }
 
 func lostMajority(in *Input) []subject {
@@ -80,7 +80,7 @@ func describeQuorumOutage(in *Input, _ []subject) Problem {
 	switch {
 	case up < quorum.Majority(len(controllers)):
 		c.Headline = "The controller quorum has no majority: " + nodeList(*in, c.Nodes) + " unreachable."
-	case in.Pulse.Judge(in.Snapshot, controllers).Verdict == quorum.TwoLeaders:
+	case in.quorum.Verdict == quorum.TwoLeaders:
 		c.Headline, c.Cause = "Two controllers claim to be the active controller.", "the metadata log may have forked"
 	case !slices.ContainsFunc(controllers, func(n cluster.Node) bool { return describedQuorumLately(in, n.ID) }):
 		c.Headline = "No controller reports the state of the quorum."

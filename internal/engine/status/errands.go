@@ -54,23 +54,9 @@ func fileAt(migration, sha string) string {
 	return fmt.Sprintf("/api/v1/migrations/%s/files/%s", migration, sha)
 }
 
-// changedFile is the content that a node's file had before somebody else wrote it, by
-// its SHA-256.
-func (in Input) changedFile(id int32) (sha string, ok bool) {
-	if step, open := in.State.OpenStep(); open && slices.Contains(step.Batch, id) && !phases.AwaitsAdmission(in.State) {
-		return "", false // being written
-	}
-	file, seen := in.Snapshot.Files[id].Get()
-	sha = in.State.Nodes[id].File
-	return sha, seen && sha != "" && file.SHA256 != sha
-}
-
 // Restores says that a content is one that a person may put back now.
 func (in Input) Restores(sha string) bool {
-	return slices.ContainsFunc(in.Config.Nodes, func(n config.Node) bool {
-		was, ok := in.changedFile(n.ID)
-		return ok && was == sha
-	})
+	return slices.ContainsFunc(in.Config.Nodes, func(n config.Node) bool { return in.fileChanged(n.ID) && in.Edits[n.ID].Before == sha })
 }
 
 // errandNow is what a person is to do first.

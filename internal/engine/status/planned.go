@@ -7,7 +7,6 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/lists"
-	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 )
 
@@ -15,7 +14,7 @@ import (
 // A step that blocks or restores has none: its downtime has become an outage.
 func plannedDowntime(in *Input) []string {
 	step, stepping := activeStep(in)
-	if !stepping || phases.AwaitsAdmission(in.State) || in.State.Restoring() {
+	if !stepping || in.admitting || in.State.Restoring() {
 		return nil
 	}
 	return step.Impact

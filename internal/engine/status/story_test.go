@@ -181,6 +181,7 @@ func TestStory_HeadlineAndReason(t *testing.T) {
 			blocked(record.Blocked{What: "files: two hashes", Gate: gates.FilesOurs})(in)
 			in.Config.Nodes[1].Properties, in.State.Nodes = "/etc/server.properties", record.Nodes{2: {File: "aa"}}
 			in.Snapshot.Files = map[int32]facts.Fact[facts.File]{2: known(facts.File{Exists: true, SHA256: "bb"})}
+			in.Edits = map[int32]gates.Edit{2: {Before: "aa", After: "bb"}}
 		}, StoryStopped, "The properties file of broker 2 was modified outside migrator.", "the content differs from what migrator recorded, in b:/etc/server.properties"},
 		{"a drill has stopped its controller", cluster.DualWrite, func(in *Input) {
 			startRun(in, plan.Plan{Phase: cluster.DualWrite, Steps: []plan.Step{{ID: "drill", Kind: plan.DrillStep, Done: []string{gates.QuorumFormed}, Actions: []plan.Action{{ID: "drill", Kind: plan.RunDrill}}}}}, "drill")

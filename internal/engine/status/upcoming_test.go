@@ -1,6 +1,7 @@
 package status
 
 import (
+	"io/fs"
 	"slices"
 	"testing"
 	"time"
@@ -94,6 +95,8 @@ func TestRestores_OffersOnlyOverwrittenFiles(t *testing.T) {
 	in := threeBrokerInput(cluster.Load)
 	in.State.Nodes = record.Nodes{1: {File: "0ur5"}, 2: {File: "c0ffee"}, 3: {File: "abc"}}
 	in.Snapshot.Files = map[int32]facts.Fact[facts.File]{1: known(facts.File{Exists: true, SHA256: "0ur5"}), 2: known(facts.File{Exists: true, SHA256: "7he1rs"})}
+	unstored := func(string) ([]byte, error) { return nil, fs.ErrNotExist }
+	in.Edits = phases.Edits(in.State, in.Snapshot, in.State.Nodes.Files(), unstored, nil)
 	if !in.Restores("c0ffee") || in.Restores("0ur5") || in.Restores("abc") || in.Restores("") {
 		t.Error("want only the overwritten file to be restorable")
 	}
@@ -103,6 +106,7 @@ func TestRestores_OffersOnlyOverwrittenFiles(t *testing.T) {
 		}
 	}
 	startRun(&in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+	in.Edits = phases.Edits(in.State, in.Snapshot, in.State.Nodes.Files(), unstored, nil)
 	if in.Restores("c0ffee") {
 		t.Error("a file that the current step writes is treated as overwritten")
 	}

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 )
 
@@ -21,7 +23,8 @@ func (b *Builder) noteEdits() {
 	byKeys := map[string][]int32{}
 	for _, step := range b.Steps {
 		for i, d := range step.Diffs {
-			if keys := b.editedKeys(d.Node); step.Kind == plan.Roll && len(keys) > 0 {
+			file, _ := b.In.Snapshot.Files[d.Node].Get()
+			if keys := b.In.Memo.EditedKeys(b.In.Nodes[d.Node].File, file, b.In.Stored); step.Kind == plan.Roll && len(keys) > 0 {
 				named := sanitize.Line(humanize.List(keys, maxEditedKeys))
 				step.Diffs[i].Edited, byKeys[named] = keys, append(byKeys[named], d.Node)
 			}
@@ -33,17 +36,24 @@ func (b *Builder) noteEdits() {
 	}
 }
 
-// editedKeys is empty if the earlier file is unknown. The comparison after the restart then reports the change.
-func (b *Builder) editedKeys(id int32) []string {
-	file, _ := b.In.Snapshot.Files[id].Get()
-	recorded := b.In.Nodes[id].File
-	if b.In.Stored == nil || recorded == file.SHA256 {
+// EditedKeys returns the configs in which a file differs from the recorded one. It is empty if either
+// is unknown. The comparison after the restart then reports the change.
+func (k *Memo) EditedKeys(recorded string, file facts.File, stored Contents) []string {
+	if stored == nil || !file.Exists || recorded == file.SHA256 {
 		return nil
 	}
-	before, err := b.In.Stored(recorded)
+	k = cmp.Or(k, &Memo{})
+	pair := [2]string{recorded, file.SHA256}
+	if keys, ok := k.edited[pair]; ok {
+		return keys
+	}
+	before, err := stored(recorded)
 	if err != nil {
 		return nil
 	}
-	keys, _ := configgen.Rewritten(before, file.Content)
-	return keys
+	if k.edited == nil || len(k.edited) >= maxKept {
+		k.edited = map[[2]string][]string{}
+	}
+	k.edited[pair], _ = configgen.Rewritten(before, file.Content)
+	return k.edited[pair]
 }

@@ -20,6 +20,7 @@ import (
 type Memo struct {
 	versions    map[string]version
 	rendered    map[rendering]rendered
+	edited      map[[2]string][]string // by the hashes of both files
 	differ      differ
 	interBroker interBrokerMemo
 }

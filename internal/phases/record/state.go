@@ -187,6 +187,11 @@ func (s State) Expected() map[int32]string {
 	return files
 }
 
+// Provisioned reports that the migration has begun. Until then, preflight checks the cluster.
+func (s State) Provisioned() bool {
+	return s.Phase != cluster.Initial || s.Did(string(cluster.Initial))
+}
+
 // Runs reports whether a plan with one of the roles is running.
 func (s State) Runs(roles ...plan.Role) bool { return s.Run != nil && s.Run.Plan.Is(roles...) }
 

@@ -50,8 +50,12 @@ func (c *Cluster) effectiveConfigs(n *node) ([]facts.Setting, error) {
 			list = append(list, facts.Setting{Name: key, Value: value, Source: "static"})
 		}
 	}
-	if edited, err := configgen.Parse(n.file.data); err == nil && !n.broker() { // Kafka also lists the configs that are not set
-		for _, key := range lists.Without(edited.Keys(), doc.Keys()) {
+	if edited, err := configgen.Parse(n.file.data); err == nil { // Kafka also lists the configs that are not set
+		known := lists.Map(doc.Keys(), configgen.Counted)
+		if !n.broker() {
+			known = append(known, edited.Keys()...)
+		}
+		for _, key := range lists.Without(known, lists.Map(list, func(s facts.Setting) string { return s.Name })) {
 			list = append(list, facts.Setting{Name: key, Null: true, Source: "default"})
 		}
 	}

@@ -25,10 +25,12 @@ type Outages struct {
 
 // NodeTruth is the state of one node.
 type NodeTruth struct {
-	ID             int32
-	Process        int // its serial number, or 0
-	Stopping, Lags bool
-	Mode           cluster.Mode // empty unless it serves
+	ID       int32
+	Process  int // its serial number, or 0
+	Stopping bool
+	Lags     bool         // it is out of the ISR of a partition that has a leader
+	Offline  bool         // it has a replica of a partition without a leader
+	Mode     cluster.Mode // empty unless it serves
 }
 
 // Node returns the zero value for an unknown node.
@@ -48,27 +50,27 @@ func (c *Cluster) recordTruth() {
 		return
 	}
 	t := Truth{At: c.now, Outages: Outages{NoQuorum: c.quorum.leader == 0, NoZooKeeper: !c.zk.writable(), FactsAreFalse: len(c.faults) > 0}}
-	var lagging []int32
+	var lagging, offline []int32
 	for _, topic := range c.topics {
 		for _, p := range topic.partitions {
 			if p.leader == 0 {
 				t.Offline++
-				lagging = append(lagging, p.replicas...)
+				offline = append(offline, p.replicas...)
 			} else if len(p.isr) < len(p.replicas) {
 				lagging = append(lagging, lists.Without(p.replicas, p.isr)...)
 			}
 		}
 	}
 	for _, cfg := range c.cfg.Nodes {
-		t.Nodes = append(t.Nodes, c.nodes[cfg.ID].truth(slices.Contains(lagging, cfg.ID)))
+		t.Nodes = append(t.Nodes, c.nodes[cfg.ID].truth(slices.Contains(lagging, cfg.ID), slices.Contains(offline, cfg.ID)))
 	}
 	if n := len(c.audit.history); n == 0 || c.audit.history[n-1].Outages != t.Outages || !slices.Equal(c.audit.history[n-1].Nodes, t.Nodes) {
 		c.audit.history = append(c.audit.history, t)
 	}
 }
 
-func (n *node) truth(lags bool) NodeTruth {
-	t := NodeTruth{ID: n.ID, Lags: lags}
+func (n *node) truth(lags, offline bool) NodeTruth {
+	t := NodeTruth{ID: n.ID, Lags: lags, Offline: offline}
 	if n.proc != nil {
 		t.Process, t.Stopping = n.proc.serial, n.proc.stopping
 	}
