@@ -108,6 +108,7 @@ func ofNodes(ids []int32, is func(simcluster.NodeTruth) bool) fault {
 func hasNoProcess(n simcluster.NodeTruth) bool { return n.Process == 0 || n.Stopping }
 func hasProcess(n simcluster.NodeTruth) bool   { return n.Process != 0 }
 func isSilent(n simcluster.NodeTruth) bool     { return n.Mode == "" || n.Stopping }
+func serves(n simcluster.NodeTruth) bool       { return !isSilent(n) }
 func isDown(n simcluster.NodeTruth) bool       { return n.Mode == "" }
 func lags(n simcluster.NodeTruth) bool         { return n.Lags }
 func mayLag(n simcluster.NodeTruth) bool       { return n.Lags || n.Offline }
@@ -174,7 +175,8 @@ func (o *oracle) checkClaims(s status.Status, p status.Problem) {
 		o.require(!slices.ContainsFunc(s.Step.Actions, awaitsStart), "%q, but its start is still to come", p.Headline)
 	}
 	if f := faultBehind(p); p.Recovering && f != nil {
-		o.require(o.lately(f.not()), "%q, but the fault lasts", p.Headline)
+		majorityReturned := p.ID == status.BrokersUnavailable && o.lately(ofNodes(p.Nodes, serves))
+		o.require(majorityReturned || o.lately(f.not()), "%q, but the fault lasts", p.Headline)
 	}
 }
 
@@ -260,6 +262,9 @@ func (o *oracle) couldBeAsOld(p status.Problem) bool {
 	p.Nodes = append(lists.Filter(all, o.everRan), p.Nodes...)
 	f, healthy := faultBehind(p), time.Time{}
 	for _, t := range o.history {
+		if t.At.Sub(o.polled) > pollGap { // the service was frozen after this poll
+			break
+		}
 		if !f(t) && !hidden(t) {
 			healthy = cmp.Or(healthy, t.At)
 			continue
