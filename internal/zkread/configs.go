@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strings"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 )
 
@@ -46,21 +47,29 @@ func (r *Reader) Config(ctx context.Context, kind, name string) (config map[stri
 // Configs reads all entities of a kind, users' clients included, by the name
 // that Config takes. What cannot be used is in a *PartialError.
 func (r *Reader) Configs(ctx context.Context, kind string) (map[string]map[string]string, error) {
-	root := "/config/" + kind
-	names, _, err := r.children(ctx, root)
+	names, err := r.Entities(ctx, kind)
 	if err != nil {
 		return nil, err
 	}
-	paths := below(root, names)
-	if kind == UserConfigs {
-		pairs, err := r.clientsOfUsers(ctx, paths)
-		if err != nil {
-			return nil, err
-		}
-		paths = append(paths, pairs...)
+	return r.ConfigsOf(ctx, kind, names)
+}
+
+// Entities lists the names that Config takes for a kind.
+func (r *Reader) Entities(ctx context.Context, kind string) ([]string, error) {
+	root := "/config/" + kind
+	names, _, err := r.children(ctx, root)
+	if err != nil || kind != UserConfigs {
+		return names, err
 	}
-	out := make(map[string]map[string]string, len(paths))
-	err = r.scan(ctx, paths, func(path string, n node) *NodeError {
+	pairs, err := r.clientsOfUsers(ctx, below(root, names))
+	return append(names, lists.Map(pairs, func(path string) string { return path[len(root)+1:] })...), err
+}
+
+// ConfigsOf is Configs for the named entities.
+func (r *Reader) ConfigsOf(ctx context.Context, kind string, names []string) (map[string]map[string]string, error) {
+	root := "/config/" + kind
+	out := make(map[string]map[string]string, len(names))
+	err := r.scan(ctx, below(root, names), func(path string, n node) *NodeError {
 		c, fault := decodeConfig(path, n.data)
 		if fault == nil {
 			out[path[len(root)+1:]] = c

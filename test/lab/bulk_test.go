@@ -210,3 +210,35 @@ func peakMiB(t testing.TB) int {
 	t.Fatal("/proc/self/status has no VmHWM")
 	return 0
 }
+
+func checkChanges(ctx context.Context, t *testing.T, r *zkread.Reader, c *lab.Cluster) {
+	if _, err := r.Changes(ctx); !errors.Is(err, zkwire.ErrUnwatched) {
+		t.Fatalf("the first call: %v", err)
+	}
+	hosts, _, _ := strings.Cut(c.ZooKeeperConnect(), "/")
+	for host := range strings.SplitSeq(hosts, ",") {
+		conn := connectAt(t, host)
+		rewrite := func(path string) {
+			data, stat, err := conn.Get("/kafka" + path)
+			if err == nil {
+				_, err = conn.Set("/kafka"+path, data, stat.Version)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		expect := func(topic, settings bool) {
+			t.Helper()
+			if got, err := r.Changes(ctx); err != nil || got.Topics["orders"] != topic || got.Settings != settings {
+				t.Errorf("written at %s: %+v, %v", host, got, err)
+			}
+		}
+		rewrite("/brokers/topics/orders/partitions/0")
+		expect(true, false)
+		expect(false, false)
+		rewrite("/config/topics/orders")
+		expect(true, false)
+		rewrite("/kafka-acl/Topic")
+		expect(false, true)
+	}
+}

@@ -22,11 +22,13 @@ const (
 	opMultiRead    = 22
 	opAuth         = 100
 	opSASL         = 102
+	opAddWatch     = 106
+	opUnknown      = 0
 	opClose        = -11
 )
 
 // handle answers one request; nil means no answer.
-func (s *Server) handle(session int64, r *reader) (out []byte, last bool) {
+func (s *Server) handle(session int64, watches *watcher, r *reader) (out []byte, last bool) {
 	xid, op := r.int(), r.int()
 	if s.follows != nil {
 		s.turn.Lock()
@@ -43,7 +45,15 @@ func (s *Server) handle(session int64, r *reader) (out []byte, last bool) {
 	}
 	var body writer
 	var code int32
+	if s.old && (op == opMultiRead || op == opAddWatch) {
+		op = opUnknown
+	}
 	switch op {
+	case opUnknown:
+		code, last = -6, true // a server before 3.6 ends the session
+	case opAddWatch:
+		watches.roots = append(watches.roots, r.string())
+		body.int(0)
 	case opPing:
 	case opClose:
 		delete(s.sessions, session)
@@ -53,10 +63,6 @@ func (s *Server) handle(session int64, r *reader) (out []byte, last bool) {
 		s.writes++
 		code = s.multi(session, r, &body)
 	case opMultiRead:
-		if s.old {
-			code, last = -6, true // a server before 3.6 ends the session
-			break
-		}
 		s.multiRead(r, &body)
 	case opAuth:
 		r.int()

@@ -1,10 +1,11 @@
 // Package zkfake is a small ZooKeeper server in memory, for tests that need
 // the wire and no Java: sessions, ephemeral znodes, conditional writes, multi,
-// multi-read, four-letter words. It has one member, no watches and no access control but
-// "hidden". Sessions end only when a test says so.
+// multi-read, four-letter words. It has one member, only persistent watches, and no access
+// control but "hidden". Sessions end only when a test says so.
 package zkfake
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"io"
@@ -289,6 +290,8 @@ func (s *Server) serve(c net.Conn, up func() bool) {
 	if !ok {
 		return
 	}
+	watches, remove := s.addWatcher()
+	defer remove()
 	for {
 		if _, err := io.ReadFull(c, head); err != nil {
 			return
@@ -307,11 +310,14 @@ func (s *Server) serve(c net.Conn, up func() bool) {
 		if !up() {
 			return
 		}
-		out, last := s.handle(session, &reader{frame})
+		out, last := s.handle(session, watches, &reader{frame})
 		if out == nil {
 			continue
 		}
-		if err := writeFrame(c, out); err != nil || last {
+		for _, frame := range append(s.takeEvents(watches), out) {
+			err = cmp.Or(err, writeFrame(c, frame))
+		}
+		if err != nil || last {
 			return
 		}
 	}

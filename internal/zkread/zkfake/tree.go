@@ -33,11 +33,12 @@ type znode struct {
 
 // tree is the whole content; a server's lock guards it.
 type tree struct {
-	nodes   map[string]*znode
-	zxid    int64
-	now     func() int64
-	undo    map[string]*znode // within a multi: what it has touched, as it was; nil: absent
-	changed map[string]bool   // what clients wrote; nil while nobody asks
+	nodes    map[string]*znode
+	zxid     int64
+	now      func() int64
+	undo     map[string]*znode // within a multi: what it has touched, as it was; nil: absent
+	changed  map[string]bool   // what clients wrote; nil while nobody asks
+	watchers []*watcher
 }
 
 // touch is called before a znode is made, changed or deleted.
@@ -76,6 +77,7 @@ func (t *tree) create(p string, data []byte, owner int64) int32 {
 	case t.nodes[p] != nil:
 		return nodeExists
 	}
+	t.notify(p)
 	t.touch(p)
 	t.touch(path.Dir(p))
 	t.zxid++
@@ -104,6 +106,7 @@ func (t *tree) set(p string, data []byte, version int32) int32 {
 	if code := t.check(p, version); code != 0 {
 		return code
 	}
+	t.notify(p)
 	t.touch(p)
 	n := t.nodes[p]
 	t.zxid++
@@ -125,6 +128,7 @@ func (t *tree) delete(p string, version int32) int32 {
 }
 
 func (t *tree) drop(p string) {
+	t.notify(p)
 	t.touch(p)
 	t.touch(path.Dir(p))
 	parent := t.nodes[path.Dir(p)]

@@ -1,7 +1,7 @@
 // Package zkwire reads many znodes of a ZooKeeper at once: one request asks for
 // hundreds of them (multi-read, ZooKeeper 3.6 and later), several requests are
 // on their way at a time. It is read-only by its type: it knows no request that
-// changes a znode. It keeps no cache and sets no watch.
+// changes a znode. It keeps no cache.
 package zkwire
 
 import (
@@ -36,9 +36,10 @@ type Client struct {
 	addr zkconnect.Address
 	o    Options
 
-	turn   atomic.Int64 // which member is tried next
-	zxid   atomic.Int64 // the newest state seen, so that no reconnect goes back in time
-	single atomic.Bool  // the server knows no multi-read
+	turn      atomic.Int64 // which member is tried next
+	zxid      atomic.Int64 // the newest state seen, so that no reconnect goes back in time
+	single    atomic.Bool  // the server knows no multi-read
+	noWatches atomic.Bool  // it has rejected a persistent watch
 
 	slots  [singleConns]slot
 	closed chan struct{}

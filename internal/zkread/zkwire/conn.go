@@ -46,6 +46,7 @@ type conn struct {
 	last    int32
 	waiting map[int32]*call
 	err     error
+	changed map[string]bool // by watch events; nil while they are incomplete
 }
 
 type call struct {
@@ -167,6 +168,9 @@ func (c *conn) readOne() error {
 	asked := c.waiting[xid]
 	delete(c.waiting, xid)
 	c.mu.Unlock()
+	if xid == xidEvent {
+		return c.readEvent(size)
+	}
 	if xid == xidPing || asked == nil && xid < 0 {
 		return c.discard(size)
 	}
