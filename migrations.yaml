@@ -104,8 +104,9 @@ migrations:                      # one entry per cluster
       - {id: 3003, host: c3, port: 9093, rack: c}
 
     # A step needs good_polls consecutive successful polls, and is blocked after step_timeout
-    # without progress. Observations older than max_fact_age count as unknown.
-    gates: {good_polls: 3, poll_interval: 2s, step_timeout: 10m, max_fact_age: 15s}
+    # without progress. Observations older than max_fact_age count as unknown. The defaults of
+    # these two limits grow with the cluster.
+    gates: {good_polls: 3, poll_interval: 2s}
 
     # Your own gate, run on this host before each batch. Only exit code 0 allows the restart.
     #   gates: {command: [/usr/local/bin/may-restart, "{ids}"]}

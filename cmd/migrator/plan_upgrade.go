@@ -23,22 +23,21 @@ import (
 
 // upgradeFlags are the flags of `plan --journey`, which lists all remaining plans.
 type upgradeFlags struct {
-	wanted     bool
-	restart    time.Duration
-	restartSet bool
+	wanted  bool
+	restart time.Duration
 }
 
 func (u *upgradeFlags) flags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&u.wanted, "journey", false, "show all remaining plans up to Kafka 4.x, for both upgrade routes")
-	cmd.Flags().DurationVar(&u.restart, "restart", dryrun.GuessedRestart, "with --journey: time from a broker's stop until it is back in the ISR; overrides roll.restart_time")
+	cmd.Flags().DurationVar(&u.restart, "restart", 0,
+		"with --journey: time from a broker's stop until it is back in the ISR; overrides roll.restart_time")
 }
 
 func (u *upgradeFlags) check(cmd *cobra.Command) error {
-	u.restartSet = cmd.Flags().Changed("restart")
 	switch isSet := cmd.Flags().Changed; {
-	case u.restartSet && !u.wanted:
+	case isSet("restart") && !u.wanted:
 		return usagef("--restart requires --journey")
-	case u.restart <= 0:
+	case isSet("restart") && u.restart <= 0:
 		return usagef("--restart %s: specify a duration such as 90s", u.restart)
 	case u.wanted && (isSet("phase") || isSet("revert") || isSet("runbook")):
 		return usagef("--journey summarizes all plans, so it cannot be combined with --phase, --revert or --runbook")
@@ -62,16 +61,16 @@ func (u *upgradeFlags) print(ctx context.Context, w io.Writer, s dryrun.Seen, m 
 	if !s.Located.OK {
 		return &answered{code: exitRefused, text: fmt.Sprintf("cannot list the plans for %s: %s", m.Name, s.Located.Why)}
 	}
-	if !u.restartSet {
-		u.restart = cmp.Or(m.Roll.RestartTime, u.restart)
-	}
+	u.restart = cmp.Or(u.restart, s.RestartTime(m))
 	doc := upgradeDoc{Name: m.Name, From: m.Kafka.Version, To: cmp.Or(m.Installs(cluster.Series4), m.Bridge()), Routes: s.Routes(m, u.restart), Elsewhere: catalog.Elsewhere()}
 	var err error
 	if doc.Findings, err = upgradeFindings(ctx, s, m); err != nil {
 		return err
 	}
 	var b strings.Builder
-	if len(doc.Routes[0].Legs) > 0 {
+	if doc.Routes[0].Untimed {
+		b.WriteString("\nThe server logs do not show how long a broker restart takes; set that time with --restart.\n")
+	} else if len(doc.Routes[0].Legs) > 0 {
 		fmt.Fprintf(&b, "\nTimes assume %s for each broker restart; set yours with --restart. Use --phase NAME to see one plan in full.\n", u.restart)
 	}
 	if m.Installs(cluster.Series4) == "" && m.AcceptsSoftware() {
@@ -141,11 +140,19 @@ func writeRoute(b *strings.Builder, r planner.Route, chosen bool) {
 		b.WriteString("\nNo plans remain.\n")
 		return
 	}
-	fmt.Fprintf(b, "\nRoute %s (%s): about %s of work; %d restarts of each broker, %d of them before the migration is finalized\n\n", r.Name, how, status.Lasting(r.Seconds), r.BrokerRestarts, r.RestartsToKRaft)
+	work := "about " + status.Lasting(r.Seconds) + " of work"
+	if r.Untimed {
+		work = "duration unknown"
+	}
+	fmt.Fprintf(b, "\nRoute %s (%s): %s; %d restarts of each broker, %d of them before the migration is finalized\n\n",
+		r.Name, how, work, r.BrokerRestarts, r.RestartsToKRaft)
 	t := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "  plan\tdescription\trestarts\ttime\tcan pause after\trevert")
 	for _, l := range r.Legs {
 		name, duration, canPause := l.Plan, status.Lasting(l.Seconds), "no"
+		if r.Untimed && l.Brokers > 0 {
+			duration = "unknown"
+		}
 		if l.Optional {
 			name += " (optional)"
 		}

@@ -74,7 +74,11 @@ func formatPlan(w io.Writer, name string, p *status.Plan, all bool) (details, wa
 	}
 	out.printf("\n")
 	for _, c := range p.Choices {
-		out.printf("with roll.batch: %-9s %s, about %s\n", c.Batch, humanize.Count(c.Batches, "batch", "batches"), humanize.Span(status.Seconds(c.Seconds)))
+		batches := humanize.Count(c.Batches, "batch", "batches")
+		if c.Seconds > 0 {
+			batches += ", about " + humanize.Span(status.Seconds(c.Seconds))
+		}
+		out.printf("with roll.batch: %-9s %s\n", c.Batch, batches)
 	}
 	details = out.take()
 	rows := p.Summary.Rows

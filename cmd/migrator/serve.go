@@ -64,6 +64,7 @@ configuration errors. The systemd unit sets it to 78.`,
 			load := func() (config.File, []config.User, error) { return loadToServe(cmd, file.Path) }
 			current := &serving.Configuration{Token: p.Token, Load: load, Log: log}
 			current.Accept(file, users)
+			service.SaveMemory()
 			options := service.Options{File: file, DataDir: p.DataDir, Mirror: mirrorDir, Log: log, Grants: current.Grants, Reread: current.Reread, Hangups: hangups}
 			if mirrorDir != "" {
 				if proceed, err := standBy(cmd, options); !proceed {

@@ -23,6 +23,8 @@ func defaults() Migration {
 			PollInterval: 2 * time.Second,
 			StepTimeout:  10 * time.Minute,
 			MaxFactAge:   15 * time.Second,
+
+			DerivesFactAge: true, DerivesStepTimeout: true,
 		},
 		Soaks: []Soak{
 			{Phase: cluster.Load, Duration: 0},

@@ -134,6 +134,7 @@ func (c *checker) judging(at string, raw rawMigration, m *Migration) {
 	c.positive(at+".gates.step_timeout", g.StepTimeout, &m.Gates.StepTimeout)
 	c.positive(at+".gates.sync_stall_timeout", g.SyncTimeout, &m.Gates.SyncTimeout)
 	c.positive(at+".gates.max_fact_age", g.MaxFactAge, &m.Gates.MaxFactAge)
+	m.Gates.DerivesFactAge, m.Gates.DerivesStepTimeout = !g.MaxFactAge.set, !g.StepTimeout.set
 	if g.Command.set {
 		m.Gates.Command = c.command(at+".gates.command", g.Command, []string{"{ids}"}, "gates.command supports only {ids}")
 	}

@@ -274,6 +274,8 @@ type Gates struct {
 	StepTimeout  time.Duration // without progress
 	SyncTimeout  time.Duration // of Kafka's full sync, without progress; 0: derived from the size of the metadata
 	MaxFactAge   time.Duration
+	// These are set for a limit that is not configured; see For.
+	DerivesFactAge, DerivesStepTimeout bool `json:",omitempty"`
 	// Command is the operator's own, on this machine, before each batch: 0 lets it go, 1
 	// holds it, anything else says nothing. {ids} are the nodes of the batch.
 	Command []string

@@ -3,9 +3,13 @@ package rehearse
 import (
 	"errors"
 	"strings"
+	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
 )
 
 // RefusedError is a pack that cannot be registered.
@@ -42,5 +46,13 @@ func Registration(dir string) (gates.Rehearsal, error) {
 	if ended == nil {
 		return r, &RefusedError{"the last plan in the evidence did not finish"}
 	}
-	return gates.Rehearsal{Pack: sum, Name: pack.Name, ClusterID: pack.ClusterID, Ended: *ended, Shape: pack.Shape}, nil
+	return gates.Rehearsal{Pack: sum, Name: pack.Name, ClusterID: pack.ClusterID, Ended: *ended, Shape: pack.Shape,
+		RestartSeconds: medianRestart(pack).Round(time.Second).Seconds()}, nil
+}
+
+func medianRestart(pack evidence.Pack) time.Duration {
+	restarts := lists.Filter(pack.Steps, func(s evidence.Step) bool {
+		return s.Kind == plan.Roll && s.Done != nil && s.Plan != cluster.Finalize // that plan restarts controllers
+	})
+	return lists.Median(lists.Map(restarts, func(s evidence.Step) time.Duration { return s.Done.Sub(s.Opened) }))
 }

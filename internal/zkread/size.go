@@ -2,8 +2,9 @@ package zkread
 
 import (
 	"context"
-	"slices"
 	"time"
+
+	"migrator/internal/base/lists"
 
 	"github.com/go-zookeeper/zk"
 )
@@ -62,6 +63,5 @@ func medianTime(request func() error) (time.Duration, error) {
 		}
 		took[i] = time.Since(begun)
 	}
-	slices.Sort(took[:])
-	return took[len(took)/2], nil
+	return lists.Median(took[:]), nil
 }

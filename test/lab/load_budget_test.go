@@ -36,8 +36,7 @@ func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{Brokers: 6, BrokersPerRack: 2, Heap: "2g", JVM: productionJVM})
-	// The manual advises this maximum age for large clusters. The default caps the poll interval at 9 s.
-	yaml := strings.Replace(c.MigrationsYAML(lab.YAMLOptions{Name: "payments", StepTimeout: "1h"}), "gates: {", "gates: {max_fact_age: 30s, ", 1)
+	yaml := c.MigrationsYAML(lab.YAMLOptions{Name: "payments", StepTimeout: "1h"})
 	op := newOperatorOf(t, c, "payments", yaml+"    roll: {batch: rack, first: rack}\n")
 	admin := adminOf(t, c)
 	op.until("the offsets topic is created while all brokers are real", time.Minute, func() bool {
@@ -154,7 +153,7 @@ func (op *operator) measureLoad(c *lab.Cluster, standIns []int32, partitions int
 		op.warmUp(id, partitions)
 	}
 	measureServers(op.t, c, pids, 20*time.Second)         // the brokers compile and collect after the set-up
-	with := measureServers(op.t, c, pids, 64*time.Second) // four polls at the larger size
+	with := measureServers(op.t, c, pids, 60*time.Second) // four polls at the larger size
 	if s := op.status(); !waits(s) || s.Applications.Unknown != "" {
 		op.t.Fatalf("the service no longer waits for the batch and reads the offsets: %+v, %+v", s.Story, s.Applications)
 	}

@@ -504,6 +504,7 @@ suites:
   - name: load-budget
     package: test/lab
     tests:
+      - TestEstimate_OfASlowStartComesFromTheServerLog
       - TestLoadBudget_HoldsDuringARestartAt200000Partitions
 
   - name: adaptive

@@ -21,7 +21,8 @@ const childCluster = "SIMWIRE_CLUSTER"
 
 // size is how large a cluster is.
 type size struct {
-	Brokers, Topics, Partitions int // partitions of each topic
+	Brokers, Topics, Partitions int  // partitions of each topic
+	KRaft                       bool // the brokers run in KRaft mode, not in migration mode
 }
 
 func (s size) options() simcluster.Options {
@@ -59,6 +60,9 @@ func serveAsChild(spec string) error {
 	c.Advance()
 	for c.End().State != cluster.StateMigration {
 		time.Sleep(100 * time.Millisecond)
+	}
+	if s.KRaft {
+		c.AdvanceBrokers()
 	}
 	m := c.Migration()
 	f.Describe(&m)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"testing"
 	"time"
 
@@ -11,12 +12,14 @@ import (
 	"migrator/internal/engine/execute"
 	"migrator/internal/engine/observe"
 	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/service"
 )
 
 // notifyingObserver sends the snapshot of each completed poll to a channel. It skips host checks,
@@ -65,11 +68,20 @@ func journalSize(b *testing.B, store *simcluster.Store) (size int) {
 	return size
 }
 
-// BenchmarkService_Idle measures an idle service in dual-write. It polls and evaluates the gates at
-// the poll interval, and fully compares ZooKeeper with the metadata log every 30 seconds.
+// BenchmarkService_Idle measures an idle service in dual-write. It polls, evaluates the gates, and
+// compares ZooKeeper with the metadata log, with the default limits.
 func BenchmarkService_Idle(b *testing.B) {
-	m := startChild(b, thousandBrokers)
-	m.Canary.Off = true
+	b.Run("wide-topics", func(b *testing.B) { measureIdle(b, size{Brokers: 1000, Topics: 2000, Partitions: 100, KRaft: true}) })
+	b.Run("many-topics", func(b *testing.B) { measureIdle(b, size{Brokers: 150, Topics: 40_000, Partitions: 5, KRaft: true}) })
+}
+
+// idlePolls span the intervals of all reads that are not part of each poll.
+const idlePolls = 10
+
+func measureIdle(b *testing.B, of size) {
+	service.SaveMemory()
+	m := startChild(b, of)
+	m.Canary.Off, m.Gates.DerivesFactAge = true, true
 	store := simcluster.NewStore()
 	if _, err := store.Append(string(record.KindMoved), "this benchmark", 1, record.Body{Moved: &record.Moved{From: cluster.Load, To: cluster.DualWrite}}, func(journal.Entry) error { return nil }); err != nil {
 		b.Fatal(err)
@@ -82,7 +94,8 @@ func BenchmarkService_Idle(b *testing.B) {
 	ctx, stop := context.WithCancel(b.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- machine.Run(ctx) }()
-	for s := <-obs.ended; !s.Log.Known() || !s.ZKTopics.Known() || !s.MinISR.Known(); s = <-obs.ended {
+	agrees := func(g status.Gate) bool { return g.Name == gates.Parity && g.Verdict == gates.Pass.String() }
+	for s := <-obs.ended; !s.MinISR.Known() || !s.Offsets.Known() || !slices.ContainsFunc(machine.Status().Gates, agrees); s = <-obs.ended {
 	}
 	updates, unsubscribe := machine.Subscribe()
 	defer unsubscribe()
@@ -90,7 +103,7 @@ func BenchmarkService_Idle(b *testing.B) {
 	since, written := currentUsage(b), journalSize(b, store)
 	var decided time.Duration // from the end of a poll until its status is published
 	b.ResetTimer()
-	for range b.N {
+	for range idlePolls {
 		s := <-obs.ended
 		seen := time.Now()
 		for st := machine.Status(); st.ObservedAt == nil || st.ObservedAt.Before(s.Begun); st = machine.Status() {
@@ -100,11 +113,15 @@ func BenchmarkService_Idle(b *testing.B) {
 	}
 	now := currentUsage(b)
 	b.StopTimer()
-	b.ReportMetric(decided.Seconds()/float64(b.N), "decided-s")
+	b.ReportMetric(decided.Seconds()/idlePolls, "decided-s")
 	b.ReportMetric(float64(journalSize(b, store)-written)/now.at.Sub(since.at).Hours(), "journal-B/h")
-	report(b, "round", b.N, since, now)
+	report(b, "round", idlePolls, since, now)
 	b.ReportMetric(100*(now.cpu-since.cpu).Seconds()/now.at.Sub(since.at).Seconds(), "%-of-a-core")
+	b.ReportMetric(float64(now.read-since.read)/(1<<20)/now.at.Sub(since.at).Seconds(), "wire-MiB/s")
 	b.ReportMetric(peakRSS(b), "peak-MiB")
+	if phase := machine.Status().Phase; *phase != cluster.DualWrite {
+		b.Errorf("the phase is %s", *phase)
+	}
 	stop()
 	if err := <-ended; !errors.Is(err, context.Canceled) {
 		b.Error(err)

@@ -2,6 +2,7 @@
 package lists
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -84,4 +85,12 @@ func Set[T comparable](all []T) map[T]bool {
 		set[t] = true
 	}
 	return set
+}
+
+// Median returns the upper middle value, or the zero value of an empty list.
+func Median[T cmp.Ordered](list []T) (middle T) {
+	if len(list) == 0 {
+		return middle
+	}
+	return slices.Sorted(slices.Values(list))[len(list)/2]
 }

@@ -13,7 +13,7 @@ import (
 
 // Format is the version of all that a journal and its mirror can contain. A release would ignore
 // the fields that it does not know, and then misread the state, so it refuses a higher number.
-const Format = 5
+const Format = 6
 
 var (
 	keyFormat  = []byte("format")

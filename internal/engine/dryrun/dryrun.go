@@ -66,7 +66,8 @@ func look(ctx context.Context, m config.Migration, want cluster.Phase, kept []in
 	}()
 	var memory gates.Memory
 	for round := range sleep.Poll(ctx, m.Gates.PollInterval) {
-		out.Snapshot = o.Round(ctx, observe.Want{Files: true, Meta: true, MinISR: true, Topics: true, Size: true, Placeholder: true, Quorum: true, Log: true, Kept: kept, Settings: responding(m, out.Snapshot)})
+		out.Snapshot = o.Round(ctx, observe.Want{Files: true, Meta: true, MinISR: true, Topics: true, Size: true, Placeholder: true,
+			Restarts: m.Roll.RestartTime == 0, Quorum: true, Log: true, Kept: kept, Settings: responding(m, out.Snapshot)})
 		if err := ctx.Err(); err != nil {
 			return Seen{}, err
 		}

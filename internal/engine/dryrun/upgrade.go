@@ -46,8 +46,10 @@ func (s *Seen) Routes(m config.Migration, restart time.Duration) []planner.Route
 	return out
 }
 
-// GuessedRestart is the assumed duration of a broker restart if roll.restart_time is not set.
-const GuessedRestart = 10 * time.Second
+// RestartTime is the expected time of a broker's restart, or 0 if that is unknown.
+func (s *Seen) RestartTime(m config.Migration) time.Duration {
+	return planner.Inputs{Migration: m, Snapshot: s.Snapshot}.RestartTime()
+}
 
 // Remaining outlines the plans that are left on the configured route. If the phase is
 // unknown, it includes all of them.
@@ -55,7 +57,7 @@ func (s *Seen) Remaining(m config.Migration) planner.Route {
 	if !m.Journey() && s.Snapshot.Ended() {
 		return planner.Route{Name: m.Route}
 	}
-	return s.outline(m, cmp.Or(m.Route, config.Documented), cmp.Or(m.Roll.RestartTime, GuessedRestart))
+	return s.outline(m, cmp.Or(m.Route, config.Documented), s.RestartTime(m))
 }
 
 func (s *Seen) outline(m config.Migration, route string, restart time.Duration) planner.Route {

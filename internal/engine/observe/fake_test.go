@@ -83,7 +83,7 @@ func healthy() sources {
 			deletingSince: func(context.Context, []string) (map[string]time.Time, error) { return nil, nil },
 			topic:         func(context.Context, string) (map[string]string, error) { return map[string]string{"a": "b"}, nil },
 			names:         says([]string{}),
-			topics:        says(facts.ZKTopics{}),
+			topics:        anyScan(says(facts.ZKTopics{})),
 			dynamic:       says(map[string]map[string]*string{}),
 			topicConfigs:  says(topicConfigs{}),
 			size:          says(facts.ZKSize{Topics: 1}),
@@ -197,4 +197,8 @@ func unknowns(s facts.Snapshot) map[string]string {
 		}
 	}
 	return out
+}
+
+func anyScan(scan func(context.Context) (facts.ZKTopics, error)) func(context.Context, bool) (facts.ZKTopics, error) {
+	return func(ctx context.Context, _ bool) (facts.ZKTopics, error) { return scan(ctx) }
 }

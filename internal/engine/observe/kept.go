@@ -92,9 +92,9 @@ func (k *kept[T]) answer(source string, now time.Time) facts.Fact[T] {
 }
 
 const (
-	// topicsEvery is how old the topics in ZooKeeper may be at rest. Those of a large
-	// cluster are read more seldom, a second later for each topicsPace of partitions: a
-	// guest asks little. Gates take what is up to a minute old.
+	// topicsEvery is how old the topics in ZooKeeper may be at rest. A complete scan
+	// of a large cluster waits a second for each topicsPace of partitions.
+	// Gates take what is up to a minute old.
 	topicsEvery  = 10 * time.Second
 	topicsSeldom = 30 * time.Second
 	topicsPace   = 500
@@ -120,8 +120,10 @@ const (
 )
 
 // restful is how long topics at rest are taken as they were last seen.
-func restful(last facts.Fact[facts.ZKTopics]) time.Duration {
-	topics, _ := last.Get()
+func restful(topics facts.ZKTopics) time.Duration {
+	if topics.Followed() {
+		return topicsEvery
+	}
 	partitions := 0
 	for _, topic := range topics.Topics {
 		partitions += len(topic.Partitions)
@@ -134,7 +136,7 @@ func (o *Observer) ScanZooKeeper(ctx context.Context) facts.Fact[facts.ZKTopics]
 	ctx, cancel := context.WithTimeout(ctx, scanLimit)
 	defer cancel()
 	begun := o.deps.Now()
-	scan, err := o.sources.zk.topics(ctx)
+	scan, err := o.sources.zk.topics(ctx, true)
 	return Fact(scan, topicsSource, begun, err)
 }
 
@@ -168,11 +170,14 @@ func (o *Observer) keptReads(ctx context.Context, want Want) []read {
 		reads = append(reads, taken(o, &o.notices, noticesSource, nil, func(s *facts.Snapshot, f facts.Fact[int]) { s.Notices = f }))
 	}
 	if want.Topics {
-		every := restful(o.topics.answer(topicsSource, o.deps.Now()))
-		if want.TopicsSoon {
+		last, _ := o.topics.answer(topicsSource, o.deps.Now()).Get()
+		every := restful(last)
+		if want.TopicsSoon || want.CompleteScan && last.Followed() {
 			every = topicsSoon
 		}
-		o.topics.refresh(ctx, o, topicsSource, every, scanLimit, o.sources.zk.topics)
+		o.topics.refresh(ctx, o, topicsSource, every, scanLimit, func(ctx context.Context) (facts.ZKTopics, error) {
+			return o.sources.zk.topics(ctx, want.CompleteScan)
+		})
 		reads = append(reads, taken(o, &o.topics, topicsSource, nil, func(s *facts.Snapshot, f facts.Fact[facts.ZKTopics]) { s.ZKTopics = f }))
 	}
 	return reads

@@ -14,7 +14,7 @@ func TestTopicScan_IdleIntervalGrowsWithPartitionCount(t *testing.T) {
 		for n := range partitions {
 			topic.Partitions[int32(n)] = facts.ZKPartition{}
 		}
-		if got := restful(facts.Known(facts.ZKTopics{Topics: map[string]facts.ZKTopic{"orders": topic}}, "", time.Time{})); got != want {
+		if got := restful(facts.ZKTopics{Topics: map[string]facts.ZKTopic{"orders": topic}}); got != want {
 			t.Errorf("%d partitions: every %s, want %s", partitions, got, want)
 		}
 	}

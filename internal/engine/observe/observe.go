@@ -80,6 +80,12 @@ type Want struct {
 	Offsets, ZKCommits bool
 	// Writes samples which partitions have producers that are not idempotent.
 	Writes bool
+	// Restarts times the brokers' last restarts by their server logs.
+	Restarts bool
+	// CompleteScan reads every znode in each scan, not only those that have changed.
+	CompleteScan bool
+	// Idle is set while no node is about to be stopped.
+	Idle bool
 	// Batch are the nodes of the open step, whose remote log metadata a gate may be waiting for.
 	Batch []int32
 	// Probes compares each broker with a sample of the cluster's metadata.
@@ -122,6 +128,7 @@ type Observer struct {
 	dynamic    kept[map[string]map[string]*string]
 	size       kept[facts.ZKSize]
 	notices    kept[int]
+	restarts   kept[[]time.Duration]
 	offsets    offsetSampler
 	writes     writeSampler
 	remoteLogs kept[facts.RemoteLogs]
@@ -244,6 +251,8 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 	o.learnTopics(ctx, &s, r.minISR)
 	o.dateDeletions(ctx, &s)
 	markReassignments(&s)
+	s.KeepPartitions()
+	o.readRestarts(ctx, &s, want)
 	o.sampleOffsets(ctx, &s, want)
 	o.sampleWrites(ctx, &s, want)
 	o.sampleRemoteLogs(ctx, &s, want)

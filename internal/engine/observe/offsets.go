@@ -25,6 +25,8 @@ const (
 	offsetsEvery  = 15 * time.Second
 	// gapPerOffset keeps the broker with the most offsets within the load budget.
 	gapPerOffset = time.Millisecond
+	// gapPerPartition bounds the traffic of a cluster with many brokers.
+	gapPerPartition = 140 * time.Microsecond
 	// A broker that hangs must not delay the sample of the others.
 	offsetsLimit = 10 * time.Second
 	// Each denial is a line in the broker's authorizer log.
@@ -106,7 +108,8 @@ func (o *Observer) readOffsets(ctx context.Context, brokers []facts.MetadataBrok
 
 // emptySample lists the applications' topics, and returns their partitions by leader.
 func emptySample(partitions []facts.Partition, canary string) (facts.Offsets, map[int32][]*facts.Partition) {
-	sample := facts.Offsets{Every: offsetsEvery, Topics: map[string]facts.TopicEnds{}, Groups: map[string]facts.GroupOffsets{}, AllListed: true}
+	every := max(offsetsEvery, time.Duration(len(partitions))*gapPerPartition)
+	sample := facts.Offsets{Every: every, Topics: map[string]facts.TopicEnds{}, Groups: map[string]facts.GroupOffsets{}, AllListed: true}
 	led := map[int32][]*facts.Partition{}
 	for i := range partitions {
 		p := &partitions[i]

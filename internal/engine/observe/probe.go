@@ -57,7 +57,9 @@ func (o *Observer) probeBrokers(ctx context.Context, s *facts.Snapshot, r *round
 		last := p.last[n.ID]
 		probe, _ := last.Get()
 		awaited := len(probe.Lacks) > 0 || slices.Contains(want.Restarting, n.ID)
-		if !last.Known() || last.Begun().Before(p.expected.at) || awaited && s.Begun.Sub(last.Begun()) >= probeSoon {
+		rests := want.Idle && !awaited && !isDue(n.Name(), facts.IdleProbeGap(len(brokers)), last.Begun(), s.Begun)
+		outdated := last.Begun().Before(p.expected.at) && !rests
+		if !last.Known() || outdated || awaited && s.Begun.Sub(last.Begun()) >= probeSoon {
 			reads = append(reads, o.probeRead(s, n, mode, r))
 		} else {
 			s.Probes[n.ID], s.Scram[n.ID] = last, p.scram[n.ID]

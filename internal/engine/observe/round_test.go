@@ -40,7 +40,8 @@ func TestAHealthyClusterIsKnownInOneRound(t *testing.T) {
 			t.Errorf("two rounds took %s although nobody was slow", d)
 		}
 		for name, cause := range unknowns(snapshot) {
-			if !slices.Contains(strings.Fields("CanaryStats Own Driver Writable DeletingSince CatchUp OldClients Writes RemoteLogs"), name) {
+			const unwanted = "CanaryStats Own Driver Writable DeletingSince CatchUp OldClients Writes RemoteLogs Restarts"
+			if !slices.Contains(strings.Fields(unwanted), name) {
 				t.Errorf("%s is unknown: %s", name, cause)
 			}
 		}
@@ -134,7 +135,7 @@ func TestCloseEndsAScanThatRuns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var asked int
 		s := healthy()
-		s.zk.topics = slow(facts.ZKTopics{}, 20*time.Second, &asked)
+		s.zk.topics = anyScan(slow(facts.ZKTopics{}, 20*time.Second, &asked))
 		o := newObserver(threeAndThree(), Deps{}, s)
 		o.Round(t.Context(), Want{Topics: true})
 		began := time.Now()
@@ -273,7 +274,7 @@ func TestAScanOutlivesItsRoundAndIsReused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var asked int
 		s := healthy()
-		s.zk.topics = slow(facts.ZKTopics{Topics: map[string]facts.ZKTopic{"orders": {}}}, 3*time.Second, &asked)
+		s.zk.topics = anyScan(slow(facts.ZKTopics{Topics: map[string]facts.ZKTopic{"orders": {}}}, 3*time.Second, &asked))
 		o := newObserver(threeAndThree(), Deps{}, s)
 		began := time.Now()
 		topics := func(at time.Duration, want Want) facts.Fact[facts.ZKTopics] {

@@ -15,12 +15,12 @@ import (
 	"migrator/internal/zkread"
 )
 
-// scanSettings reads what the copy carries besides topics, in the words of the
-// metadata log, so that both can be compared. No secret leaves it: credentials
-// become digests, and what may be a secret is hidden.
+// scanSettings reads what the copy carries besides topics and their configs, in the
+// words of the metadata log, so that both can be compared. No secret leaves it:
+// credentials become digests, and what may be a secret is hidden.
 func scanSettings(ctx context.Context, r *zkread.Reader) (out kraftlog.Settings, clientQuotas map[kraftlog.Entity]string, err error) {
 	out, clientQuotas = kraftlog.Settings{}, map[kraftlog.Entity]string{}
-	for _, kind := range []string{zkread.TopicConfigs, zkread.BrokerConfigs, zkread.UserConfigs, zkread.ClientConfigs, zkread.IPConfigs} {
+	for _, kind := range []string{zkread.BrokerConfigs, zkread.UserConfigs, zkread.ClientConfigs, zkread.IPConfigs} {
 		configs, err := r.Configs(ctx, kind)
 		if err != nil {
 			return nil, nil, err
@@ -75,8 +75,6 @@ func add(s kraftlog.Settings, of kraftlog.Entity, key, value string) {
 func takeConfig(out kraftlog.Settings, kind, name string, config map[string]string) error {
 	for key, value := range config {
 		switch {
-		case kind == zkread.TopicConfigs:
-			add(out, kraftlog.Entity{Kind: kraftlog.TopicConfig, Name: name}, key, value)
 		case kind == zkread.BrokerConfigs:
 			add(out, kraftlog.Entity{Kind: kraftlog.BrokerConfig, Name: name}, key, kraftlog.Conceal(key, value))
 		case kind == zkread.UserConfigs && strings.HasPrefix(key, "SCRAM-"):

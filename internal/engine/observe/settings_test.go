@@ -2,6 +2,7 @@ package observe
 
 import (
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -16,8 +17,12 @@ import (
 
 func readSettings(t *testing.T, znodes map[string]string) (kraftlog.Settings, error) {
 	t.Helper()
-	settings, _, err := scanSettings(t.Context(), readerOf(t, znodes))
-	return settings, err
+	scan := mustScan(t, &scanner{r: readerOf(t, znodes)}, true)
+	settings, known := scan.Settings.Get()
+	if !known {
+		return nil, errors.New(scan.Settings.Cause())
+	}
+	return settings, nil
 }
 
 func readerOf(t *testing.T, znodes map[string]string, hidden ...string) *zkread.Reader {

@@ -36,7 +36,7 @@ type zookeeperSource struct {
 	deletingSince func(ctx context.Context, topics []string) (map[string]time.Time, error)
 	topic         func(ctx context.Context, name string) (map[string]string, error) // its configuration
 	names         func(context.Context) ([]string, error)                           // of all topics
-	topics        func(context.Context) (facts.ZKTopics, error)
+	topics        func(ctx context.Context, complete bool) (facts.ZKTopics, error)
 	topicConfigs  func(context.Context) (topicConfigs, error)
 	commits       func(context.Context) (facts.ZKCommits, error)
 	size          func(context.Context) (facts.ZKSize, error)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -62,23 +63,7 @@ func openZooKeeper(r *zkread.Reader, protocol string) zookeeperSource {
 		notices:      r.Notices,
 		refused:      func(ctx context.Context, seen facts.Snapshot) ([]string, error) { return DeniedWrites(ctx, r, seen) },
 		dynamic:      func(ctx context.Context) (map[string]map[string]*string, error) { return scanDynamic(ctx, r) },
-		topics: func(ctx context.Context) (facts.ZKTopics, error) {
-			reached, unread := r.Migration(ctx)
-			topics, err := scanTopics(ctx, r)
-			if err != nil {
-				return topics, err
-			}
-			if unread == nil { // without the offset, no difference is excused
-				topics.Offset = migrationFact(reached).Offset
-				topics.BeforeMigration = reached.Present && !reached.Null && topics.Offset == nil
-			}
-			begun := time.Now()
-			settings, clientQuotas, err := scanSettings(ctx, r)
-			topics.ClientQuotas = clientQuotas
-			topics.Settings = Fact(settings, "scan of /config and /kafka-acl", begun, err)
-			topics.ProducerIDs, topics.Tokens = scanProducerIDs(ctx, r), scanTokens(ctx, r)
-			return topics, nil
-		},
+		topics:       (&scanner{r: r}).scan,
 	}
 }
 
@@ -177,20 +162,20 @@ func memberFact(s zkread.Server) facts.ZKMember {
 	return m
 }
 
-// scanTopics reads all topics and then their states. What cannot be decoded
+// scanTopics reads topics and then their states. What cannot be decoded
 // makes the whole scan unknown: parity over the rest would prove nothing.
-func scanTopics(ctx context.Context, r *zkread.Reader) (facts.ZKTopics, error) {
-	topics, err := r.Topics(ctx, nil)
+func scanTopics(ctx context.Context, r *zkread.Reader, names []string) (map[string]facts.ZKTopic, error) {
+	topics, err := r.Topics(ctx, names)
 	if err != nil {
-		return facts.ZKTopics{}, err
+		return nil, err
 	}
 	states, err := r.PartitionStates(ctx, topics)
 	if err != nil {
-		return facts.ZKTopics{}, err
+		return nil, err
 	}
-	out := facts.ZKTopics{Topics: make(map[string]facts.ZKTopic, len(topics))}
+	out := make(map[string]facts.ZKTopic, len(topics))
 	for name, t := range topics {
-		out.Topics[name] = topicFact(t, states[name])
+		out[name] = topicFact(t, states[name])
 	}
 	return out, nil
 }
@@ -203,7 +188,9 @@ func topicFact(t zkread.Topic, states map[int32]zkread.PartitionState) facts.ZKT
 	for id, replicas := range t.Partitions {
 		p := facts.ZKPartition{Replicas: replicas}
 		if s, ok := states[id]; ok {
-			p.HasState, p.ISR = true, s.ISR
+			if p.HasState, p.ISR = true, s.ISR; slices.Equal(s.ISR, replicas) {
+				p.ISR = replicas // one list less to keep, for almost every partition
+			}
 			p.Leader, p.LeaderEpoch, p.ControllerEpoch = s.Leader, s.LeaderEpoch, s.ControllerEpoch
 		}
 		out.Partitions[id] = p

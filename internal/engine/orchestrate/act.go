@@ -243,7 +243,7 @@ func (x *runner) notDone(ctx context.Context, step plan.Step, p performed) {
 
 func (x *runner) unknownProbe(ctx context.Context, step plan.Step, p performed) {
 	begun := x.rec.state.Run.Actions[p.action.ID].Begun
-	if x.deps.Now().Sub(phases.Latest(begun, x.rec.state.Run.ResumedAt, x.eval.progress.latest(x.deps.Now()))) > x.cfg.Gates.StepTimeout {
+	if x.deps.Now().Sub(phases.Latest(begun, x.rec.state.Run.ResumedAt, x.eval.progress.latest(x.deps.Now()))) > x.eval.StepTimeout {
 		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, Disconnected: p.disconnected, Detail: "the outcome is unknown after a service restart, and checking the node was inconclusive: " + p.detail})
 		return
 	}

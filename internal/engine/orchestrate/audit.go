@@ -24,7 +24,7 @@ func (m *Machine) Audit(ctx context.Context) gates.Audit {
 	defer cancel()
 	since := m.deps.Now()
 	var found gates.Audit
-	for range sleep.Poll(ctx, max(auditLook, m.poll.minGap().gap)) {
+	for range sleep.Poll(ctx, min(max(auditLook, m.poll.minGap().gap), time.Second)) {
 		next, final := found.Look(m.deps.Observer.Round(ctx, m.poll.stores()), since, m.cfg.Canary.Topic)
 		if ctx.Err() == nil {
 			found = next // a round that was cut short knows nothing
@@ -43,5 +43,6 @@ func (p *poller) stores() observe.Want {
 	defer p.mu.Unlock()
 	w := p.want
 	w.TopicsSoon, w.Log, w.Preflight, w.Machines = true, true, false, []int32{}
+	w.CompleteScan = true
 	return w
 }

@@ -82,7 +82,7 @@ func (e *evaluator) buildRevert(to cluster.Phase) (planner.Built, revert.Choice,
 	}
 	built, choice, err := revert.Build(revert.Inputs{State: s, Content: content, Inputs: planner.Inputs{Migration: e.rec.live,
 		Snapshot: e.Snapshot, ClusterID: s.ClusterID, Plan: row, Nodes: s.Nodes, Located: e.Located.Phase, Hooked: s.HookedNodes(),
-		Took: s.TookSeconds(), Memo: &e.memo}})
+		Took: s.TookSeconds(), Rehearsed: s.RehearsedRestart(), Memo: &e.memo}})
 	built.Plan = built.Plan.After(s.Reverts)
 	return built, choice, err
 }

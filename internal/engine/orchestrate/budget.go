@@ -26,7 +26,7 @@ const (
 	restingWriteGap   = 5 * time.Second
 )
 
-func (e *evaluator) pollGap() time.Duration { return e.cfg.Gates.PollGap(e.partitionCount) }
+func (e *evaluator) pollGap() time.Duration { return e.cfg.Gates.PollGap(e.size.Partitions) }
 
 // spacing holds polls apart. Not even a kick starts one sooner, but a broker that is about to delete records does.
 type spacing struct {

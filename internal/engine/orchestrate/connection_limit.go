@@ -31,7 +31,7 @@ func (x *runner) removeLimits(ctx context.Context, brokers []int32) {
 		}
 		limit, checkLock := x.rec.state.Nodes[id].Limit, x.askingLockCheck() // the limit may be a successor's
 		// A controller that has refused the limit also refuses its removal. No permit outlasts this time.
-		log, settled := x.eval.Snapshot.Log.Fresh(limit.Changed.Add(2 * x.cfg.Gates.MaxFactAge)).Get()
+		log, settled := x.eval.Snapshot.Log.Fresh(limit.Changed.Add(2 * x.eval.MaxFactAge)).Get()
 		absent := settled && !slices.Contains(log.Limited(), id)
 		newest, _ := x.eval.Snapshot.Log.Get()
 		undo := limit.Undo(newest, id)

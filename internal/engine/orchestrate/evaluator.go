@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/datadir/schema"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
@@ -43,7 +44,7 @@ type evaluator struct {
 	editRisks     []gates.EditRisk
 	editsSeq      uint64 // the state.Seq for which editRisks were computed
 
-	partitionCount int // last known value
+	size config.Size // last known values
 }
 
 func newEvaluator(shared *env, rec *recorder) *evaluator {
@@ -61,8 +62,13 @@ func (e *evaluator) see(s facts.Snapshot, now time.Time) {
 	s.KeepPartitions()
 	e.Snapshot, e.seen = s, true
 	if partitions, known := s.Partitions().Get(); known {
-		e.partitionCount = len(partitions)
+		e.size.Partitions = len(partitions)
 	}
+	if log, known := s.Log.Get(); known {
+		e.size.TopicConfigs = len(log.Image.TopicConfigs)
+	}
+	limits := e.cfg.Gates.For(e.size)
+	e.StepTimeout, e.MaxFactAge = limits.StepTimeout, limits.MaxFactAge
 
 	// These depend only on the snapshot and their own past, so their order does not matter.
 	e.lock = e.lock.See(s)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
@@ -114,11 +115,15 @@ func (x *runner) stepHold(step plan.Step) *schedule.Hold {
 		return running || !known
 	})
 	urgent := run.Plan.Revert || x.rec.state.Restoring() || down || step.Kind == plan.FlagBack // until then, an election can finalize the migration
-	timed := schedule.WithMigration(step, run.Plan, run.Done)
+	timed := step
+	if step.Kind == plan.Roll && step.Expected == nil {
+		timed.Expected = new(cmp.Or(lists.Median(x.rec.state.Took[plan.Roll]), x.eval.StepTimeout).Seconds())
+	}
+	timed = schedule.WithMigration(timed, run.Plan, run.Done)
 	if i := slices.IndexFunc(run.Plan.Steps, func(s plan.Step) bool { return s.Kind == plan.DrillStep }); run.Plan.Is(plan.DrillRole) && step.Kind == plan.Freeze && i >= 0 {
 		timed = run.Plan.Steps[i] // a drill on demand freezes nothing while it waits
 	}
-	if h := schedule.OfStep(x.windows(), timed, x.deps.Now()); h != nil && !urgent {
+	if h := schedule.OfStep(schedule.For(x.windows(), run.Plan), timed, x.deps.Now()); h != nil && !urgent {
 		return h
 	}
 	return x.deps.Fleet.StartStep(step, urgent)

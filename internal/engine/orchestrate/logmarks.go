@@ -156,7 +156,7 @@ func (x *runner) markStep(ctx context.Context, step plan.Step) (cursors map[int3
 		// Nothing was done yet, and a broken connection is often back in a moment.
 		why := "cannot read the server logs of the next batch before it starts: " + marks.err.Error()
 		x.markRetry = markRetry{step: step.ID, since: cmp.Or(x.markRetry.since, now), next: now.Add(max(minMarkRetry, marks.took)), why: why}
-		if now.Sub(x.markRetry.since) > x.cfg.Gates.StepTimeout && x.rec.state.Blocked == nil {
+		if now.Sub(x.markRetry.since) > x.eval.StepTimeout && x.rec.state.Blocked == nil {
 			x.markRetry = markRetry{}
 			return nil, false, x.rec.append(record.KindBlocked, service, record.Body{Blocked: new(phases.UnreadableLogs(x.rec.state, x.eval.Situation, step, why))})
 		}

@@ -22,7 +22,8 @@ func (c *commander) restart(r request) error {
 	s := c.rec.state
 	_, on := r.Row()
 	ids, _ := c.table().NodesToRestart(on) // the command is possible
-	in := planner.Inputs{Migration: c.rec.live, Snapshot: c.eval.Snapshot, ClusterID: s.ClusterID, Took: s.TookSeconds()}
+	in := planner.Inputs{Migration: c.rec.live, Snapshot: c.eval.Snapshot, ClusterID: s.ClusterID,
+		Took: s.TookSeconds(), Rehearsed: s.RehearsedRestart()}
 	built, err := planner.BuildRestart(in, s, ids, c.deps.Blobs.Get)
 	return c.startNodePlan(r, built, err)
 }

@@ -35,7 +35,8 @@ func (e *evaluator) makeOffer() offer {
 	in := planner.Inputs{Migration: e.rec.live, Snapshot: e.Snapshot, ClusterID: e.rec.state.ClusterID, Attempt: e.rec.state.Attempt, Plan: next,
 		Stored:  e.deps.Blobs.Get,
 		Located: e.Located.Phase, DrillsPassed: e.rec.state.PassedDrills(e.cfg.Drill.Counted(next.To)),
-		Hooked: e.rec.state.HookedNodes(), Took: e.rec.state.TookSeconds(), Nodes: e.rec.state.Nodes, Memo: &e.memo}
+		Hooked: e.rec.state.HookedNodes(), Took: e.rec.state.TookSeconds(), Rehearsed: e.rec.state.RehearsedRestart(),
+		Nodes: e.rec.state.Nodes, Memo: &e.memo}
 	built, err := planner.Build(in)
 	if err != nil {
 		return offer{why: err.Error(), fault: err.Error()}

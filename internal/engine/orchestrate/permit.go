@@ -15,10 +15,10 @@ func (x *runner) grant(d phases.Decision) *permit.Permit {
 	if !d.Permit {
 		return nil
 	}
-	s, lifetime := x.rec.state, x.cfg.Gates.MaxFactAge
+	s, lifetime := x.rec.state, x.eval.MaxFactAge
 	if s.Section() == plan.HandoverSection {
 		// The znode transaction first reads every partition state, and checks its conditions itself.
-		lifetime = x.cfg.Gates.StepTimeout
+		lifetime = x.eval.StepTimeout
 	}
 	// After the migration, ZooKeeper and its lock may be gone. A broker that is about to delete
 	// records is stopped by the last holder even if ZooKeeper is unreachable.

@@ -122,7 +122,8 @@ func (x *runner) finishesSection() bool {
 	if !s.Section().SpansSteps() || phases.Asking(s) {
 		return false
 	}
-	return x.deps.Now().Sub(phases.Latest(s.Run.LastEffect, s.Run.OpenedAt, s.Run.ResumedAt, x.eval.progress.latest(x.deps.Now()))) <= x.cfg.Gates.StepTimeout
+	moved := phases.Latest(s.Run.LastEffect, s.Run.OpenedAt, s.Run.ResumedAt, x.eval.progress.latest(x.deps.Now()))
+	return x.deps.Now().Sub(moved) <= x.eval.StepTimeout
 }
 
 // leftUnfinished returns an error if a shutdown could not wait for the end of the controller

@@ -30,7 +30,7 @@ func (x *runner) watchApproval() {
 	if !phases.WatchesSchedule(s) {
 		return
 	}
-	limits := plan.Limits{StepTimeout: x.cfg.Gates.StepTimeout, TolerantSoak: !x.cfg.StrictSoak(cluster.DualWrite)}
+	limits := plan.Limits{StepTimeout: x.eval.StepTimeout, TolerantSoak: !x.cfg.StrictSoak(cluster.DualWrite)}
 	switch next, reset := phases.WatchSchedule(s, x.eval.Judgement, x.eval.Snapshot, limits, x.deps.Now()); {
 	case reset != "":
 		x.cancelApproval(record.Unscheduled{Why: "a soak would have been reset while it waited (" + reset + ")", Unhealthy: true})

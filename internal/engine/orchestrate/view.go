@@ -19,10 +19,12 @@ func (e *evaluator) view(now time.Time) gates.View {
 		Kept: e.kept, Stopped: e.rec.state.Stopped(), Now: now, Memory: e.memory,
 		Soak: gates.Soak{Required: e.cfg.Soak(cluster.DualWrite), Elapsed: e.rec.clock.Elapsed, Running: e.rec.state.Soak != nil,
 			HasLeader: e.rec.clock.HasLeader, Leader: e.rec.clock.Leader, LeaderEpoch: e.rec.clock.LeaderEpoch, Incarnations: e.rec.clock.Incarnations}}
+	v.Settings.StepTimeout, v.Settings.MaxFactAge = e.StepTimeout, e.MaxFactAge
 	v.Rehearsals, v.Znodes = e.rec.state.Rehearsals, e.rec.state.ZnodeHistory()
 	v.Edits, v.EditRisks, v.ApprovalWaits = e.Edits, e.editRisks, e.rec.state.UnusedApproval().Plan != ""
 	v.Unadopted = e.Course.Adoption != nil || e.rec.state.Adopting()
 	v.Soaking, v.Traffic, v.DisturbedUntil = e.rec.state.Soaking(), e.Traffic, e.watch.DisturbedUntil()
+	v.CompleteScan, v.Idle = e.needsCompleteScan(), e.idle()
 	v.Shape, v.ShapeKnown = e.shape()
 	if e.rec.state.Soak == nil || e.rec.state.Soak.Phase != cluster.DualWrite {
 		v.Soak.Elapsed, v.Soak.Running = 0, false

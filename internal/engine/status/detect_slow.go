@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -17,6 +18,9 @@ const minSlowDuration = time.Minute
 // stepTimes are zero unless the open step has an estimate.
 func stepTimes(in *Input) (spent, usual time.Duration) {
 	step, _ := in.State.OpenStep()
+	if step.Kind == plan.Roll {
+		step.Expected = cmp.Or(step.Expected, measuredRestart(in.State))
+	}
 	if step.Expected == nil {
 		return 0, 0
 	}
@@ -33,7 +37,9 @@ func stepTimes(in *Input) (spent, usual time.Duration) {
 func stepIsSlow(in *Input) bool {
 	spent, usual := stepTimes(in)
 	explained := in.Decision.WarmUp > 0 || stillLoading(in) || delayedBySync(in)
-	return usual > 0 && spent > max(2*usual, minSlowDuration) && !explained
+	step, _ := in.State.OpenStep()
+	judged := usual > 0 || step.Kind == plan.Roll && len(stillStopping(*in, step)) > 0
+	return judged && spent > max(2*usual, minSlowDuration) && !explained
 }
 
 func findSlowStep(in *Input) reading {

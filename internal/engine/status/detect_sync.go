@@ -48,7 +48,7 @@ func delayedBySync(in *Input) bool {
 // catchingUp describes a backlog that dual write is working off, as after a change of thousands of topics.
 func catchingUp(in *Input) (Problem, bool) {
 	b := in.Judgement.Backlog
-	if b.Records == 0 || in.Now.Sub(b.Since) > in.Config.Gates.StepTimeout {
+	if b.Records == 0 || in.Now.Sub(b.Since) > in.StepTimeout {
 		return Problem{}, false
 	}
 	return Problem{Transient: true, Gates: gates.DualWriteLag.Gates(), Headline: "Dual write to ZooKeeper is catching up.",

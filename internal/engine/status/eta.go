@@ -2,7 +2,6 @@ package status
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"migrator/internal/base/humanize"
@@ -29,7 +28,7 @@ func eta(in *Input, stalled bool) (seconds *float64, overdue bool) {
 			total += max(in.Clock.Target(run.Plan)-in.Clock.Elapsed, 0).Seconds()
 			continue
 		case plan.Roll:
-			expected = cmp.Or(pace, expected)
+			expected = cmp.Or(pace, expected, measuredRestart(in.State))
 		default:
 		}
 		if expected == nil {
@@ -97,9 +96,11 @@ const minPaceSamples = 3
 func medianRestartSeconds(s record.State) *float64 {
 	done := lists.Count(s.Run.Plan.Steps, func(step plan.Step) bool { return step.Kind == plan.Roll && !s.Run.Done[step.ID].IsZero() })
 	all := s.Took[plan.Roll]
-	took := slices.Sorted(slices.Values(all[max(len(all)-done, 0):]))
-	if len(took) < minPaceSamples {
-		return nil
-	}
-	return new(took[len(took)/2].Seconds())
+	took := all[max(len(all)-done, 0):]
+	return pointerIf(lists.Median(took).Seconds(), len(took) >= minPaceSamples)
+}
+
+// measuredRestart stands in for an estimate that was unknown at the approval.
+func measuredRestart(s record.State) *float64 {
+	return pointerIf(lists.Median(s.Took[plan.Roll]).Seconds(), len(s.Took[plan.Roll]) > 0)
 }

@@ -67,7 +67,7 @@ func (p Plan) timeOf(steps []StepView) string {
 			rest.Steps = append(rest.Steps, s.Step)
 		}
 	}
-	if expected, _ := rest.Duration(); took+expected > 0 {
+	if expected, waits := rest.Duration(); took+expected > 0 && !slices.Contains(waits, plan.Roll) {
 		return humanize.Span(took + expected)
 	}
 	return ""

@@ -82,6 +82,10 @@ var waitsFor = map[plan.StepKind]string{
 
 func (s Status) durationOf(p *Plan, now time.Time) []SummaryItem {
 	total := Seconds(p.ExpectedSeconds)
+	if slices.Contains(p.Waits, plan.Roll) {
+		const unknown = "Unknown, because no restart of these brokers has been measured or found in their server logs."
+		return []SummaryItem{statement("%s", humanize.Sentences(unknown, p.Timing))}
+	}
 	text := "About " + humanize.Span(total)
 	if rolls := p.stepsOf(plan.Roll); len(rolls) > 0 {
 		text += ", at " + humanize.Span(Seconds(*cmp.Or(rolls[len(rolls)-1].Expected, new(0.0)))) + " for each restart"

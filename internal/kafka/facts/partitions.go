@@ -38,9 +38,12 @@ func (l Log) Partitions() []Partition {
 		total += len(topic.Partitions)
 	}
 	out := make([]Partition, 0, total)
+	var numbers []int32
 	for _, name := range slices.Sorted(maps.Keys(l.Image.Topics)) {
 		topic := l.Image.Topics[name]
-		for _, number := range slices.Sorted(maps.Keys(topic.Partitions)) {
+		numbers = slices.AppendSeq(numbers[:0], maps.Keys(topic.Partitions))
+		slices.Sort(numbers)
+		for _, number := range numbers {
 			p := topic.Partitions[number]
 			out = append(out, Partition{Topic: name, TopicID: topic.ID, Partition: number, HasLeader: p.HasLeader, Leader: p.Leader,
 				LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, Adding: p.Adding, Removing: p.Removing})

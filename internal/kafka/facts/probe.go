@@ -34,3 +34,9 @@ type LoggedError struct {
 	Text        string
 	First, Last time.Time
 }
+
+// IdleProbeGap is the time between two probes of a broker while no node is about to be stopped.
+// Each response lists all brokers, so the traffic would otherwise grow with the square of their number.
+func IdleProbeGap(brokers int) time.Duration {
+	return time.Duration(brokers*brokers) * 150 * time.Microsecond
+}

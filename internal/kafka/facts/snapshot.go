@@ -28,6 +28,7 @@ type Snapshot struct {
 	ZKGuards    Fact[[]string]       `json:"-"` // the SCRAM mechanisms of migrator's guard users; read only after a revert
 	// DeletingSince is when each of those that are still pending was requested; read only if there are any.
 	DeletingSince Fact[map[string]time.Time]
+	Restarts      Fact[[]time.Duration]   // how long some brokers took for their last one
 	ZKTopics      Fact[ZKTopics]          // full scan; only where wanted
 	ZKSize        Fact[ZKSize]            // only where wanted
 	ZKMarker      Fact[map[string]string] // /config/topics/<canary topic>
@@ -228,7 +229,9 @@ type ZKTopics struct {
 	Offset *int64
 	// BeforeMigration is set if /migration had no offset yet, so the metadata log was meant to be empty.
 	BeforeMigration bool
-	Topics          map[string]ZKTopic
+	// FollowedSince is the start of the last complete scan, if this one has read only the changes since.
+	FollowedSince time.Time
+	Topics        map[string]ZKTopic
 	// Settings is what else the copy carries, read in the same scan. It is a fact
 	// of its own: who may read topics may still be kept from users.
 	Settings Fact[kraftlog.Settings]
@@ -238,6 +241,9 @@ type ZKTopics struct {
 	ProducerIDs Fact[ProducerIDBlock]
 	Tokens      Fact[map[string]kraftlog.Token]
 }
+
+// Followed reports that the scan relies on ZooKeeper's notifications for what has not changed.
+func (z ZKTopics) Followed() bool { return !z.FollowedSince.IsZero() }
 
 // ProducerIDBlock is /latest_producer_id_block. Last is -1 before the first allocation.
 type ProducerIDBlock struct{ First, Last int64 }

@@ -111,7 +111,8 @@ func metadataOf(resp *kmsg.MetadataResponse) (facts.Metadata, error) {
 		partitions += len(topic.Partitions)
 	}
 	md.Partitions = make([]facts.Partition, 0, partitions) // hundreds of thousands, in every round
-	for _, topic := range resp.Topics {
+	for i, topic := range resp.Topics {
+		resp.Topics[i].Partitions = nil // they are twice the size of the facts, and can be collected meanwhile
 		if topic.Topic == nil {
 			return facts.Metadata{}, errors.New("a topic without a name")
 		}

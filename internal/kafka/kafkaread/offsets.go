@@ -67,9 +67,10 @@ const (
 const unsupportedOffset = facts.NoOffset - 1
 
 func (n *node) listOffsets(ctx context.Context, replica int32, which int64, partitions []*facts.Partition) ([]PartitionOffset, error) {
-	var out []PartitionOffset
+	out := make([]PartitionOffset, 0, len(partitions))
 	for chunk := range slices.Chunk(partitions, partitionsPerRequest) {
 		req := kmsg.NewPtrListOffsetsRequest()
+		req.Topics = make([]kmsg.ListOffsetsRequestTopic, 0, len(chunk))
 		req.ReplicaID, req.IsolationLevel = replica, 1 // read_committed
 		for i, p := range chunk {
 			if i == 0 || p.Topic != chunk[i-1].Topic {

@@ -1,6 +1,7 @@
 package gates
 
 import (
+	"cmp"
 	"encoding/json"
 	"time"
 
@@ -50,7 +51,7 @@ func (a Audit) Look(s facts.Snapshot, since time.Time, canary string) (Audit, bo
 	}
 	scan, ok := s.ZKTopics.Get()
 	begun := s.ZKTopics.Begun()
-	if !ok || begun.Before(since) || !begun.After(a.scan) {
+	if !ok || cmp.Or(scan.FollowedSince, begun).Before(since) || !begun.After(a.scan) {
 		if a.scan.IsZero() {
 			a.Reason, a.ToDo = "the ZooKeeper scan has not finished", "Repeat the command. If this persists, check that ZooKeeper is reachable."
 			if !ok {

@@ -16,6 +16,10 @@ func TestAnAuditConfirmsDifferencesWithASecondScan(t *testing.T) {
 		return v.Snapshot
 	}
 	at := func(after time.Duration) View { return loaded(moment.Add(after)) }
+	followed := func(v View, since time.Duration) facts.Snapshot {
+		change(&v.Snapshot.ZKTopics, func(z *facts.ZKTopics) { z.FollowedSince = moment.Add(since) })
+		return v.Snapshot
+	}
 	tests := []struct {
 		name  string
 		looks []facts.Snapshot
@@ -25,6 +29,8 @@ func TestAnAuditConfirmsDifferencesWithASecondScan(t *testing.T) {
 	}{
 		{"both agree", []facts.Snapshot{at(0).Snapshot}, true, true, ""},
 		{"a scan from before the question does not count", []facts.Snapshot{at(-time.Second).Snapshot}, false, false, "has not finished"},
+		{"the changes since an earlier scan do not count", []facts.Snapshot{followed(at(0), -time.Second)}, false, false, "has not finished"},
+		{"those since a later one do", []facts.Snapshot{followed(at(time.Minute), time.Second)}, true, true, ""},
 		{"one look confirms nothing", []facts.Snapshot{ghost(at(0), "a")}, false, false, "topic a"},
 		{"the same at a second look", []facts.Snapshot{ghost(at(0), "a"), ghost(at(2*time.Second), "a")}, true, false, "topic a is only in ZooKeeper"},
 		{"it had only been under way", []facts.Snapshot{ghost(at(0), "a"), at(2 * time.Second).Snapshot}, true, true, ""},

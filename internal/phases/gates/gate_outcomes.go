@@ -27,9 +27,13 @@ var (
 func judgeBrokersHealthy(l *look) {
 	l.todo = advice{"Another restart would move clients to such a broker.", "Follow " + cmdline.For(l.migration(), "migrator status").Code() + "."}
 	use(l, "live brokers", l.v.Snapshot.Metadata)
+	rule := ageRule{limit: max(l.v.Settings.MaxFactAge, probeMaxAge)}
+	if l.v.Idle {
+		rule.limit += facts.IdleProbeGap(len(l.brokers()))
+	}
 	for _, n := range l.brokers() {
 		if l.v.Snapshot.API[n.ID].Known() && !l.inBatch(n.ID) {
-			useAged(l, "the metadata and logins of "+n.Name(), l.v.Snapshot.Probes[n.ID], ageRule{limit: max(l.v.Settings.MaxFactAge, probeMaxAge)})
+			useAged(l, "the metadata and logins of "+n.Name(), l.v.Snapshot.Probes[n.ID], rule)
 		}
 	}
 	for _, i := range Impairments(&l.v.Snapshot, l.v.Settings.Inventory) {

@@ -18,6 +18,8 @@ type Rehearsal struct {
 	ClusterID string     `json:"cluster_id"`
 	Ended     time.Time  `json:"ended"`
 	Shape     plan.Shape `json:"shape"`
+	// RestartSeconds is the median time of its brokers' restarts.
+	RestartSeconds float64 `json:"restart_seconds,omitempty"`
 }
 
 // Speaks says why the rehearsal does not speak for a migration of this shape;

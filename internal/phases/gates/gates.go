@@ -203,6 +203,10 @@ type View struct {
 	Soak   Soak
 	// Soaking is set while the soak clock can run.
 	Soaking bool
+	// CompleteScan rejects a scan of ZooKeeper that has read only the changes.
+	CompleteScan bool
+	// Idle is set while no node is about to be stopped.
+	Idle bool
 	// Traffic describes the applications, and DisturbedUntil is when migrator last did something that they can notice.
 	Traffic        traffic.Summary
 	DisturbedUntil time.Time

@@ -5,12 +5,17 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"migrator/internal/kafka/facts"
 )
 
 // Judge answers every gate that a set names, once, and says of each set how
 // often in a row it passed. It is a fold: the memory it returns goes into the
 // next call; after a restart of the service the zero Memory does.
 func Judge(prev Memory, v View, sets []Set) (Judgement, Memory) {
+	if scan, _ := v.Snapshot.ZKTopics.Get(); v.CompleteScan && scan.Followed() {
+		v.Snapshot.ZKTopics = facts.Unknown[facts.ZKTopics]("a complete scan has not finished", v.Snapshot.ZKTopics.Source(), time.Time{})
+	}
 	shared := &round{}
 	next := prev.observe(&v, shared)
 	v.Memory = next

@@ -166,6 +166,14 @@ func (c *Comparison) compareTopic(name string, zk facts.ZKTopic, log kraftlog.To
 	if len(zk.Partitions) != len(log.Partitions) {
 		c.topicDiffers(name, "partitions", fmt.Sprint(zk.ID, " ", len(zk.Partitions)), "topic %s has %d partitions in ZooKeeper and %d in the metadata log", sanitize.Line(name), len(zk.Partitions), len(log.Partitions))
 	}
+	agrees := len(zk.Partitions) == len(log.Partitions)
+	for number, stored := range zk.Partitions {
+		p, ok := log.Partitions[number]
+		agrees = agrees && ok && partitionDifference(stored, p) == ""
+	}
+	if agrees { // sorting would take most of the time of a comparison
+		return
+	}
 	for _, number := range keys(zk.Partitions) {
 		p, ok := log.Partitions[number]
 		if !ok {

@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -95,7 +96,7 @@ func (b *Builder) forecast(m config.Migration, step plan.Step, brokers []int32) 
 type Choice struct {
 	Batch   string  `json:"batch"`
 	Batches int     `json:"batches"`
-	Seconds float64 `json:"expected_seconds"`
+	Seconds float64 `json:"expected_seconds"` // 0 if that is unknown
 }
 
 // Choices compares the values of roll.batch. It is empty if they make no difference.
@@ -104,7 +105,7 @@ func Choices(in Inputs, p plan.Plan) (out []Choice) {
 	rolls, each := map[cluster.Mode][]plan.Step{}, 0.0
 	for _, s := range p.Steps {
 		if b.restartsBrokers(s) {
-			rolls[s.Mode], each = append(rolls[s.Mode], s), *s.Expected
+			rolls[s.Mode], each = append(rolls[s.Mode], s), *cmp.Or(s.Expected, new(0.0))
 		}
 	}
 	for _, batch := range []string{"node", "rack", config.Adaptive} {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/config"
@@ -33,6 +34,7 @@ type Inputs struct {
 	DrillsPassed []string
 	Hooked       []int32                     // nodes whose hook before_node ran and whose after_node is still owed
 	Took         map[plan.StepKind][]float64 // seconds, measured in this migration
+	Rehearsed    time.Duration               // a broker's restart in a registered rehearsal
 	Nodes        record.Nodes                // as the journal has them
 	Stored       Contents                    // the files that Nodes refers to; nil without a journal
 	Memo         *Memo                       // of earlier plans of this migration

@@ -72,15 +72,11 @@ func DescribeLoadDrill(m config.Migration, snap facts.Snapshot) string {
 
 func (b *Builder) estimateRestart(s *plan.Step) {
 	first := !slices.ContainsFunc(b.Steps, b.restartsBrokers)
-	switch m := &b.In.Migration; {
-	case len(b.In.Took[s.Kind]) > 0:
-	case m.Roll.RestartTime > 0:
-		s.Expected = new(m.Roll.RestartTime.Seconds())
-	case m.Windows != nil && first && !b.Back:
-		warn(s, "The change window is chosen by a guess of %.0f s for each restart, which is too little for most brokers. Set roll.restart_time.", *s.Expected)
-	}
 	if len(b.In.Took[s.Kind]) == 0 {
-		s.Expected = new(*s.Expected + (b.warmUp() + b.pollDelay()).Seconds())
+		s.Expected = nil
+		if restart := b.In.RestartTime(); restart > 0 {
+			s.Expected = new((restart + b.warmUp() + b.pollDelay()).Seconds())
+		}
 	}
 	if b.describeAcksOne(s); !first {
 		return

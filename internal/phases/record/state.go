@@ -292,3 +292,11 @@ func (s State) TookSeconds() map[plan.StepKind][]float64 {
 	}
 	return out
 }
+
+// RehearsedRestart is the time of a broker's restart in the rehearsal that was registered last, or 0.
+func (s State) RehearsedRestart() time.Duration {
+	if len(s.Rehearsals) == 0 {
+		return 0
+	}
+	return time.Duration(s.Rehearsals[len(s.Rehearsals)-1].RestartSeconds * float64(time.Second))
+}

@@ -3,6 +3,7 @@ package schedule
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"migrator/internal/base/calendar"
@@ -53,12 +54,22 @@ func duration(s plan.Step) time.Duration {
 	return Estimate(s)
 }
 
+// For returns the windows that apply to a plan. One with restarts of unknown duration never overruns.
+func For(w *config.Windows, p plan.Plan) *config.Windows {
+	if _, waits := p.Duration(); w == nil || !slices.Contains(waits, plan.Roll) {
+		return w
+	}
+	strict := *w
+	strict.Waits = true
+	return &strict
+}
+
 // First returns the window in which a plan starts if nothing else holds it. With `overrun: wait`,
 // a plan that fits into no window starts in any and spreads over several.
 func First(w *config.Windows, p plan.Plan, from time.Time) (calendar.Window, error) {
 	need := Estimate(p.Steps...)
 	window, ok := w.Next(from, need)
-	if !ok && w.Waits {
+	if !ok && For(w, p).Waits {
 		need = 0
 		for _, s := range p.Steps {
 			need = max(need, duration(s))
@@ -134,7 +145,7 @@ func Describe(w *config.Windows, p plan.Plan, now time.Time) string {
 	if window.End.Sub(now) < (calendar.Horizon-2)*24*time.Hour {
 		text += " (until " + Clock(window.End) + ")"
 	}
-	if w.Waits {
+	if For(w, p).Waits {
 		return text + ". If the window ends first, the present batch is completed, and the next one waits for the next window."
 	}
 	return text + ". If it takes longer than estimated, it continues past the end of the window; only drills wait for the next one."

@@ -7,7 +7,6 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/config"
-	"migrator/internal/engine/dryrun"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
@@ -21,7 +20,7 @@ type Estimate struct {
 	BrokerRestarts int     `json:"broker_restarts"`
 	WorkSeconds    float64 `json:"work_seconds"`
 	WaitSeconds    float64 `json:"wait_seconds"` // soaks and watches
-	Guessed        bool    `json:"guessed"`      // roll.restart_time is not set
+	Guessed        bool    `json:"guessed"`      // the time of a broker's restart is unknown, and missing from WorkSeconds
 	// EarliestFinish follows the windows and the waves. It is null if a plan fits into no
 	// window, or if an earlier cluster has no estimate.
 	EarliestFinish *time.Time `json:"earliest_finish"`
@@ -48,7 +47,7 @@ func (t timetable) estimate(r Result, now time.Time) *Estimate {
 		at, known = end.Add(time.Duration(leg.WaitSeconds)*time.Second).UTC(), known && fits
 		ends[leg.Plan] = at
 	}
-	if e.Guessed = e.BrokerRestarts > 0 && m.Roll.RestartTime == 0; known {
+	if e.Guessed = e.BrokerRestarts > 0 && r.Report.Remaining.Untimed; known && !e.Guessed {
 		t[m.Name], e.EarliestFinish = ends, &at
 	}
 	return e
@@ -106,7 +105,7 @@ func lastFinish(clusters []Cluster) (last *time.Time) {
 // Duration is the estimate in words.
 func (e *Estimate) Duration() string {
 	switch {
-	case e == nil:
+	case e == nil || e.Guessed:
 		return "unknown"
 	case e.WorkSeconds == 0:
 		return "-"
@@ -142,19 +141,21 @@ func (r Report) Outlook() []string {
 		}
 	}
 	var out []string
-	if work > 0 {
+	if work > 0 && guessed == 0 {
 		out = append(out, fmt.Sprintf("The remaining plans have %s and about %s of work in total.", humanize.Count(restarts, "broker restart", "broker restarts"), status.Lasting(work)))
 	}
 	switch {
 	case len(unknown) > 0:
-		out = append(out, "The finish cannot be estimated for "+humanize.List(unknown, 5)+": a cluster could not be checked, or a plan fits into no change window.")
+		out = append(out, "The finish cannot be estimated for "+humanize.List(unknown, 5)+""+
+			": a cluster could not be checked, the time of a restart is unknown, or a plan fits into no change window.")
 	case r.EarliestFinish == nil:
 		out = append(out, "No plans remain.")
 	default:
 		out = append(out, "With soaks, change windows and waves, the earliest finish is "+schedule.Clock(*r.EarliestFinish)+". Fixes, approvals and service.max_rolling add to that.")
 	}
 	if guessed > 0 {
-		out = append(out, fmt.Sprintf("For %s, this guesses %s per broker restart, which is too little for most production brokers. Set roll.restart_time.", humanize.Count(guessed, "cluster", "clusters"), dryrun.GuessedRestart))
+		out = append(out, "The server logs of "+humanize.Count(guessed, "cluster", "clusters")+
+			" do not show how long a broker restart takes. Set roll.restart_time.")
 	}
 	return out
 }

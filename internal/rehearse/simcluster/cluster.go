@@ -90,18 +90,19 @@ type Cluster struct {
 	topics map[string]*topic
 	client client
 	// dynamic are the znodes below /config/brokers.
-	dynamic   map[string]map[string]*string
-	configs   brokerConfigs
-	tiered    bool
-	secretive bool // brokers do not say what they run with
-	own       func([]int32) (int, string)
-	app       application
-	rules     rules
-	audit     audit
-	env       environment
-	hooks     hooks
-	faults    []fault
-	preflight facts.Preflight
+	dynamic        map[string]map[string]*string
+	configs        brokerConfigs
+	tiered         bool
+	startsUnlogged bool
+	secretive      bool // brokers do not say what they run with
+	own            func([]int32) (int, string)
+	app            application
+	rules          rules
+	audit          audit
+	env            environment
+	hooks          hooks
+	faults         []fault
+	preflight      facts.Preflight
 
 	serial   int // of processes
 	minted   int // ids of topics

@@ -1,6 +1,7 @@
 package simcluster
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -49,6 +50,9 @@ func (l *Life) Round(ctx context.Context, want observe.Want) facts.Snapshot {
 	l.machineFacts(&s, want, begun)
 	l.lineFacts(&s, want, begun)
 	l.topicScan(&s, want, begun)
+	if want.Restarts && !l.c.startsUnlogged {
+		s.Restarts = facts.Known([]time.Duration{5 * time.Second}, "last starts in the brokers' server logs", begun)
+	}
 	s.CanaryStats = l.c.clientFact(begun)
 	if !want.Logins {
 		s.Logins = facts.Fact[map[int32]facts.LoginCheck]{}
@@ -64,11 +68,17 @@ func (l *Life) topicScan(s *facts.Snapshot, want observe.Want, begun time.Time) 
 		return
 	}
 	every := 10 * time.Second
-	if want.TopicsSoon {
+	last, known := l.scan.Get()
+	if want.TopicsSoon || want.CompleteScan && last.Followed() {
 		every = time.Second
 	}
-	if l.scan.Begun().IsZero() || begun.Sub(l.scan.Begun()) >= every || !l.scan.Known() {
+	if l.scan.Begun().IsZero() || begun.Sub(l.scan.Begun()) >= every || !known {
+		completeAt := cmp.Or(last.FollowedSince, l.scan.Begun())
 		l.scan = l.c.scanTopics(begun)
+		if scan, ok := l.scan.Get(); ok && known && !want.CompleteScan {
+			scan.FollowedSince = completeAt
+			l.scan = facts.Known(scan, l.scan.Source(), begun)
+		}
 	}
 	s.ZKTopics = l.scan
 }
@@ -224,4 +234,10 @@ func (l *Life) RestoreLogs(cursors map[int32]string) error {
 		l.marks[id] = int(files[0].Cursor.Offset)
 	}
 	return nil
+}
+
+// ForgetStarts removes the brokers' last starts from their server logs.
+func (c *Cluster) ForgetStarts() {
+	defer c.hold()()
+	c.startsUnlogged = true
 }

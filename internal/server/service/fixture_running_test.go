@@ -98,7 +98,7 @@ func TestDataDirectoryOf9467a68b_ContinuesWithoutANewApproval(t *testing.T) {
 	}
 }
 
-// stopAfterProtectedStop wrote the fixtures of 03f81d5c and 6176c55a. The second stop of hybrid has a connection limit.
+// stopAfterProtectedStop wrote the fixtures of formats 3 to 5. The second stop of hybrid has a connection limit.
 func stopAfterProtectedStop(t *testing.T, dir string) *simcluster.Cluster {
 	t.Helper()
 	topics := []simcluster.Topic{{Name: "clicks", Partitions: 6, Replicas: 3, MinISR: 2}}
@@ -110,9 +110,9 @@ func stopAfterProtectedStop(t *testing.T, dir string) *simcluster.Cluster {
 	return sim
 }
 
-func TestDataDirectoryOfFormats3And4_ContinuesAfterAProtectedStop(t *testing.T) {
+func TestDataDirectoryOfFormats3To5_ContinuesAfterAProtectedStop(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"03f81d5c", "6176c55a"} {
+	for _, commit := range []string{"03f81d5c", "6176c55a", "4e6b9062"} {
 		continuesAfterAProtectedStop(t, commit)
 	}
 }
