@@ -10,6 +10,8 @@ import (
 const (
 	redrawEvery = 200 * time.Millisecond
 	logEvery    = 10 * time.Second
+	// quietFor is how long a request to the service may take without a progress line.
+	quietFor = 2 * time.Second
 	// leastCounted is the size below which a count and its estimate are only noise.
 	leastCounted = 1000
 )
@@ -20,19 +22,23 @@ type activity struct {
 	out   io.Writer
 	what  string
 	begun time.Time
+	quiet time.Duration
 	stop  func() // safe to call more than once
 
 	mu    sync.Mutex
 	count string
 }
 
-func startActivity(out io.Writer, what string) *activity {
+func startActivity(out io.Writer, what string) *activity { return startActivityAfter(out, what, 0) }
+
+// startActivityAfter shows nothing for an operation that ends within the quiet time.
+func startActivityAfter(out io.Writer, what string, quiet time.Duration) *activity {
 	every := logEvery
 	if canRedraw(out) {
 		every = redrawEvery
 	}
 	ticker := time.NewTicker(every)
-	a := &activity{out: out, what: what, begun: time.Now()}
+	a := &activity{out: out, what: what, begun: time.Now(), quiet: quiet}
 	quit := make(chan struct{})
 	var drawing sync.WaitGroup
 	drawing.Go(func() { a.draw(ticker.C, quit, canRedraw(out)) })
@@ -59,10 +65,10 @@ func (a *activity) draw(ticks <-chan time.Time, quit <-chan struct{}, redraw boo
 			count := a.count
 			a.mu.Unlock()
 			line := fmt.Sprintf("%s (%s)%s", a.what, now.Sub(a.begun).Round(time.Second), count)
-			if redraw {
+			if redraw && now.Sub(a.begun) >= a.quiet {
 				fmt.Fprint(a.out, erase+line)
 				drawn = true
-			} else if count != "" {
+			} else if !redraw && count != "" {
 				fmt.Fprintln(a.out, line)
 			}
 		}

@@ -2,6 +2,11 @@ package main
 
 import (
 	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -64,6 +69,28 @@ func TestActivity_IsDrawnOnATerminalAndThenErased(t *testing.T) {
 	}
 	if rest, err := shown.ReadString('\n'); err != nil || !strings.HasSuffix(rest, "\r\x1b[Kresult\r\n") {
 		t.Errorf("the progress line stays: %q (%v)", rest, err)
+	}
+}
+
+func TestStatus_ShowsThatItWaitsForASlowService(t *testing.T) {
+	t.Setenv("TERM", "xterm")
+	shown, tty := terminal(t)
+	noticed := make(chan struct{})
+	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		<-noticed
+		fmt.Fprint(w, `{"name":"payments"}`)
+	}))
+	defer service.Close()
+	root := newRootCommand()
+	root.SetArgs([]string{"status", "payments", "--json", "--server", service.URL})
+	root.SetOut(io.Discard)
+	root.SetErr(tty)
+	ended := make(chan error, 1)
+	go func() { ended <- root.ExecuteContext(t.Context()) }()
+	line, err := shown.ReadString(')')
+	close(noticed)
+	if err = errors.Join(err, <-ended); err != nil || !strings.Contains(line, "Waiting for the service (") || strings.Contains(line, "(0s)") {
+		t.Errorf("%q, %v", line, err)
 	}
 }
 

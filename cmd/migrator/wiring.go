@@ -65,6 +65,7 @@ func newClient(cmd *cobra.Command) (*client.Client, error) {
 	}
 	c := client.New(p.Server, p.Token)
 	c.WarnTo(cmd.ErrOrStderr())
+	c.Waiting = func() func() { return startActivityAfter(cmd.ErrOrStderr(), "Waiting for the service", quietFor).stop }
 	cmd.SetContext(context.WithValue(cmd.Context(), clientKey{}, c))
 	return c, nil
 }

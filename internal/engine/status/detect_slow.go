@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/phases"
 	"migrator/internal/phases/plan"
 )
@@ -38,8 +39,14 @@ func stepIsSlow(in *Input) bool {
 	spent, usual := stepTimes(in)
 	explained := in.Decision.WarmUp > 0 || stillLoading(in) || delayedBySync(in)
 	step, _ := in.State.OpenStep()
-	judged := usual > 0 || step.Kind == plan.Roll && len(stillStopping(*in, step)) > 0
+	judged := usual > 0 || step.Kind == plan.Roll && len(hungStops(in, step)) > 0
 	return judged && spent > max(2*usual, minSlowDuration) && !explained
+}
+
+// hungStops leaves out a node that has exited while its stop has no outcome, as after a restart of the service.
+func hungStops(in *Input, step plan.Step) []int32 {
+	ids := stillStopping(*in, step)
+	return lists.Without(ids, exited(in, ids))
 }
 
 func findSlowStep(in *Input) reading {
@@ -66,7 +73,7 @@ func describeSlowStep(in *Input, _ []subject) Problem {
 	}
 	p.Headline = fmt.Sprintf("%s taking longer than usual to restart: %s instead of %s.", nodesAre(in, step.Batch), formatDuration(spent), formatDuration(usual))
 	p.Cause = waitingFor(*in)
-	if ids := stillStopping(*in, step); len(ids) > 0 {
+	if ids := hungStops(in, step); len(ids) > 0 {
 		p.Headline = fmt.Sprintf("%s %s not stopped after %s.", humanize.Capitalize(nodeList(*in, ids)), humanize.Plural(len(ids), "has", "have"), formatDuration(spent))
 		p.Nodes, p.Cause, p.Gates, p.rank = ids, "the process has not been seen to exit since the stop command", step.Done, urgent
 	} else if a, ok := pendingAction(in, step); ok {

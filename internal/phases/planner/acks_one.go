@@ -3,9 +3,11 @@ package planner
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -16,18 +18,21 @@ import (
 // describeAcksOne says whether a restart protects records with acks=1, and otherwise what it loses.
 func (b *Builder) describeAcksOne(s *plan.Step) {
 	snap := b.In.Snapshot
-	migrates := b.In.Plan.Name == string(cluster.Hybrid) && len(b.In.Migration.Inventory().Brokers) > 1
-	exposed := migrates || slices.ContainsFunc(s.Batch, func(id int32) bool { return len(snap.LosesAtStop(id)) > 0 })
-	if !exposed || !restartorder.DelaysLeaderChanges(*s, snap) {
+	if !restartorder.DelaysLeaderChanges(*s, snap) {
+		return
+	}
+	found := b.acksOneExposure()
+	migrates := b.In.Plan.Name == string(cluster.Hybrid) && found.severalBrokers
+	if !migrates && !slices.ContainsFunc(s.Batch, func(id int32) bool { return found.leaders[id] }) {
 		return
 	}
 	writes, sampled := snap.Writes.Get()
 	why := b.whyUnprotected(*s, writes.LimitRefused)
-	if s.LimitsConnections = why == ""; s.LimitsConnections && !b.controllersRebalance() {
+	if s.LimitsConnections = why == ""; s.LimitsConnections && !found.rebalances {
 		return
 	}
 	why = cmp.Or(why, "the controllers lack "+configgen.SuspendedRebalancing+", and move leaders without disconnecting them")
-	topics := b.topicsWithAcksOne()
+	topics := found.topics
 	// A refused limit must not block a stop when such a producer starts later.
 	s.RisksAcksOne = !sampled || len(topics) > 0 || writes.LimitRefused != ""
 	if slices.ContainsFunc(b.Steps, func(earlier plan.Step) bool { return earlier.RisksAcksOne == s.RisksAcksOne && len(earlier.Batch) > 0 }) {
@@ -66,13 +71,28 @@ func (b *Builder) controllersRebalance() bool {
 	})
 }
 
-func (b *Builder) topicsWithAcksOne() (topics []string) {
-	partitions, _ := b.In.Snapshot.Partitions().Get()
+// acksOneExposure is the same for all steps of a plan, and needs a pass over all partitions.
+type acksOneExposure struct {
+	topics                     []string
+	leaders                    map[int32]bool // whose stop can lose records
+	rebalances, severalBrokers bool
+}
+
+func (b *Builder) acksOneExposure() *acksOneExposure {
+	if b.acksOne != nil {
+		return b.acksOne
+	}
+	snap, topics := &b.In.Snapshot, map[string]bool{}
+	b.acksOne = &acksOneExposure{leaders: map[int32]bool{}, rebalances: b.controllersRebalance(),
+		severalBrokers: len(b.In.Migration.Inventory().Brokers) > 1}
+	partitions, _ := snap.Partitions().Get()
 	for _, p := range partitions {
-		if b.In.Snapshot.MayHaveAcksOne(p) {
-			topics = append(topics, sanitize.Line(p.Topic))
+		if snap.MayHaveAcksOne(p) {
+			topics[p.Topic] = true
+			loses := func(successor int32) bool { return snap.LosesOnMove(p, successor) }
+			b.acksOne.leaders[p.Leader] = b.acksOne.leaders[p.Leader] || slices.ContainsFunc(p.ISR, loses)
 		}
 	}
-	slices.Sort(topics)
-	return slices.Compact(topics)
+	b.acksOne.topics = lists.Map(slices.Sorted(maps.Keys(topics)), sanitize.Line)
+	return b.acksOne
 }

@@ -100,6 +100,7 @@ type Builder struct {
 	Back     bool    // files of earlier modes are looked for, not made
 	previous []byte  // configgen.Settings.Previous
 	exposed  *exposed
+	acksOne  *acksOneExposure
 	minISR   int // see plan.Step; of the last rolling restart
 	// only, if set, selects the nodes of a rolling restart in place of their files and modes.
 	only map[int32]bool

@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	machinesAtOnce = 8
+	machinesAtOnce = 32
 	// logsAtOnce are more: whether a log command follows takes seconds of waiting and
 	// no work.
 	logsAtOnce = 64

@@ -75,6 +75,9 @@ type Client struct {
 
 	warnings io.Writer // see WarnTo
 	warned   sync.Once
+
+	// Waiting is called before each query or command, and its result afterward. Streams and downloads are not included.
+	Waiting func() (done func())
 }
 
 // New describes a client; it connects when it is asked something.
@@ -83,7 +86,8 @@ func New(server string, token config.Secret) *Client {
 	transport.Proxy = nil // a service beside the cluster is never asked through the web's proxy
 	transport.ResponseHeaderTimeout = replyLimit
 	return &Client{server: strings.TrimSuffix(server, "/"), token: token, warnings: io.Discard,
-		http: &http.Client{Transport: transport, CheckRedirect: checkRedirect}}
+		Waiting: func() func() { return func() {} },
+		http:    &http.Client{Transport: transport, CheckRedirect: checkRedirect}}
 }
 
 // checkRedirect stops at a redirect that turns a command into a GET. The page at its
@@ -251,10 +255,12 @@ func (c *Client) post(ctx context.Context, path string, command any) (*http.Resp
 	if err != nil {
 		return nil, fmt.Errorf("encode the command: %w", err)
 	}
+	defer c.Waiting()()
 	return c.send(ctx, http.MethodPost, path, body)
 }
 
 func (c *Client) get(ctx context.Context, path string, into any) error {
+	defer c.Waiting()()
 	return c.call(ctx, http.MethodGet, path, into)
 }
 
