@@ -58,8 +58,8 @@ func (o *Observer) probeBrokers(ctx context.Context, s *facts.Snapshot, r *round
 		probe, _ := last.Get()
 		awaited := len(probe.Lacks) > 0 || slices.Contains(want.Restarting, n.ID)
 		rests := want.Idle && !awaited && !isDue(n.Name(), facts.IdleProbeGap(len(brokers)), last.Begun(), s.Begun)
-		outdated := last.Begun().Before(p.expected.at) && !rests
-		if !last.Known() || outdated || awaited && s.Begun.Sub(last.Begun()) >= probeSoon {
+		outdated := !last.Known() || last.Begun().Before(p.expected.at) && !rests
+		if outdated || awaited && s.Begun.Sub(last.Begun()) >= probeSoon {
 			reads = append(reads, o.probeRead(s, n, mode, r))
 		} else {
 			s.Probes[n.ID], s.Scram[n.ID] = last, p.scram[n.ID]
