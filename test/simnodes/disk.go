@@ -67,7 +67,11 @@ func (m host) appendLog(lines []string) error {
 	if err != nil {
 		return err
 	}
-	stamp := time.Now().Format("[2006-01-02 15:04:05,000] ")
-	_, err = to.WriteString(stamp + strings.Join(lines, "\n"+stamp) + "\n")
+	var text strings.Builder
+	for i, line := range lines { // a start that the simulator logs at once must take some time
+		at := time.Now().Add(time.Duration(i-len(lines)) * time.Millisecond)
+		text.WriteString(at.Format("[2006-01-02 15:04:05,000] ") + line + "\n")
+	}
+	_, err = to.WriteString(text.String())
 	return errors.Join(err, to.Close())
 }

@@ -34,7 +34,8 @@ func (m host) createDirs(clusterID string) error {
 	if m.role == cluster.Controller {
 		return errors.Join(os.MkdirAll(m.dir, 0o750), os.WriteFile(m.log(), nil, 0o640), m.createKeepalivePipe())
 	}
-	return errors.Join(os.MkdirAll(m.data(), 0o750), os.WriteFile(m.log(), nil, 0o640), m.createKeepalivePipe(),
+	return errors.Join(os.MkdirAll(m.data(), 0o750), os.WriteFile(filepath.Join(m.data(), ".lock"), nil, 0o640),
+		os.WriteFile(m.log(), nil, 0o640), m.createKeepalivePipe(),
 		os.WriteFile(filepath.Join(m.data(), metaFile), fmt.Appendf(nil, "version=0\nbroker.id=%d\ncluster.id=%s\n", m.id, clusterID), 0o640))
 }
 

@@ -132,6 +132,10 @@ func (l *Life) check(t execute.Task) error {
 	if err != nil {
 		return fmt.Errorf("read the journal: %w", err)
 	}
+	// A withdrawal does not wait for a freeze hook that has been sent off. The thaw hook does.
+	for t.Step.Kind == plan.Freeze && len(entries) > 0 && entries[len(entries)-1].Kind != string(record.KindIntent) {
+		entries = entries[:len(entries)-1]
+	}
 	key := t.Step.ID + "/" + t.Action.ID
 	l.mu.Lock()
 	looked := l.probed[key]
