@@ -2,8 +2,6 @@ package lab_test
 
 import (
 	"fmt"
-	"os"
-	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -14,16 +12,12 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// slowNextStart freezes a broker for a minute once its next start has begun.
+// slowNextStart freezes a broker for a minute at its next start, before it has a ZooKeeper session that could expire.
 func (op *operator) slowNextStart(id int32, start func()) {
 	t, c := op.t, op.c
-	begun := func() int {
-		log, _ := os.ReadFile(c.LogPath(id, "server.log"))
-		return len(regexp.MustCompile(`INFO starting \(`).FindAll(log, -1))
-	}
-	before := begun()
+	before := op.startsOf(id)
 	start()
-	op.until("the start", 2*time.Minute, func() bool { return begun() > before })
+	op.until("the start", 2*time.Minute, func() bool { return op.startsOf(id) > before })
 	if err := c.Pause(t.Context(), fmt.Sprint(id)); err != nil {
 		t.Fatal(err)
 	}

@@ -75,6 +75,12 @@ func recordedBlock(in *Input) Problem {
 	if len(b.Restored) > 0 {
 		p = p.running("Fix the cause, then run %s to repeat the step.", retryAct(in))
 		p.Nodes, p.Action = b.Restored, cmp.Or(b.Action, p.Action)
+		if down := lists.Filter(b.Restored, func(id int32) bool { return silent(in, id) }); len(down) > 0 {
+			now := describeNodes(in, down)
+			p.Headline, p.Cause = now.Headline, humanize.Sentences(now.Cause, "An earlier change had failed, and migrator had undone it.")
+			p.then = []Remedy{p.remedy()}
+			p.Nodes, p.Action, p.Command = down, now.Action, now.Command
+		}
 		return p
 	}
 	step, _ := in.State.OpenStep()
