@@ -238,7 +238,11 @@ func checkChanges(ctx context.Context, t *testing.T, r *zkread.Reader, c *lab.Cl
 		expect(false, false)
 		rewrite("/config/topics/orders")
 		expect(true, false)
-		rewrite("/kafka-acl/Topic")
+		// Without an authorizer, the root of the ACLs does not exist when it is first watched.
+		if _, err := conn.Multi(&zk.CreateRequest{Path: "/kafka/kafka-acl", Acl: zk.WorldACL(zk.PermAll)},
+			&zk.DeleteRequest{Path: "/kafka/kafka-acl", Version: -1}); err != nil {
+			t.Fatal(err)
+		}
 		expect(false, true)
 	}
 }
