@@ -213,6 +213,7 @@ func faultBehind(p status.Problem) fault {
 func (o *oracle) checkFaults(s status.Status, problems []status.Problem) {
 	due := map[string]time.Time{}
 	mustList := func(name string, f fault, counts bool, reports func(status.Problem) bool) {
+		counts = counts && time.Since(o.polled) <= pollGap // otherwise the service was frozen during this poll
 		if from := o.polled.Add(-pollGap); !counts || o.since(from, f.not()) || o.since(from, hidden) {
 			return
 		}
@@ -230,7 +231,7 @@ func (o *oracle) checkFaults(s status.Status, problems []status.Problem) {
 	}
 	for _, n := range s.Nodes {
 		mayRest := !n.Lost && (n.Role == cluster.Controller || runsPlan(s))
-		excused := n.Absent != "" || n.Idle && mayRest
+		excused := n.Absent != "" || n.Idle && mayRest || isDrilled(s, n)
 		name := fmt.Sprintf("node %d is down (lost: %t)", n.ID, n.Lost)
 		mustList(name, ofNodes([]int32{n.ID}, isDown), !excused, func(p status.Problem) bool {
 			return p.ID == status.NodeDown && slices.Contains(p.Nodes, n.ID)
@@ -254,6 +255,14 @@ func (o *oracle) checkFaults(s status.Status, problems []status.Problem) {
 			o.require(o.couldBeAsOld(p), "%q since %s, which is before the fault", p.Headline, p.Since.Format(time.TimeOnly))
 		}
 	}
+}
+
+// isDrilled reports that a drill is under way, and that this controller is the only one without a process.
+func isDrilled(s status.Status, n status.Node) bool {
+	stopped := func(n status.Node) bool { return n.Role == cluster.Controller && n.Running != nil && !*n.Running }
+	unfinished := func(a status.Action) bool { return a.Begun != nil && a.State != "done" }
+	drills := s.Step != nil && s.Step.Kind == plan.DrillStep && slices.ContainsFunc(s.Step.Actions, unfinished)
+	return drills && stopped(n) && lists.Count(s.Nodes, stopped) == 1
 }
 
 // couldBeAsOld requires that a fault of the problem's kind has lasted since its start. Its nodes may have changed.

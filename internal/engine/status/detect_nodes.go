@@ -145,7 +145,12 @@ func (d drillExits) observe(in *Input) drillExits {
 // explainedByDrill reports whether the running drill is why these controllers do not respond.
 func explainedByDrill(in *Input, ids []int32) bool {
 	onlyOne := len(ids) == 1 && len(in.Monitor.drill.nodes) <= 1
-	return drilling(in) && onlyOne && !slices.Contains(in.Monitor.failed, ids[0])
+	step, _ := in.State.OpenStep()
+	returned := slices.ContainsFunc(step.Actions, func(a plan.Action) bool {
+		return a.Kind == plan.RunDrill && in.State.Run.Actions[a.ID].Succeeded()
+	})
+	underWay := drilling(in) && !returned
+	return underWay && onlyOne && !slices.Contains(in.Monitor.failed, ids[0])
 }
 
 // failedNodes have no process, or answer neither through Kafka nor through their host.
