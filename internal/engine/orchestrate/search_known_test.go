@@ -12,10 +12,11 @@ import (
 // Each of these cases once broke a guarantee. The sample of a plain run would miss most of them.
 func TestSearch_CasesThatOnceFailed(t *testing.T) {
 	y := newTally(t)
+	const afterDrill = "load-drill/3/states-lost,400ms,freeze,800ms,resume,12.8s,withdraw,6.4s,slow-dual-write"
 	for what, name := range map[string]string{
+		"a controller fails just after a drill":            afterDrill,
 		"a restored broker stops again":                    "restore-hybrid/8/kill,stop-by-hand",
 		"a stop has no outcome, but its broker has exited": "join/2/kill,window-end",
-		"a controller fails just after a drill":            "load-drill/3/states-lost,400ms,freeze,800ms,resume,12.8s,withdraw",
 		"stop repeated after a crash":                      "broker-roll/before-5/kill,start-by-hand,broker-fails",
 		"flag removed again during a revert":               "flag-back/5/flag-removed,controller-fails",
 		"repair of a file that a revert has recorded":      "broker-roll/4/locked-out,revert",

@@ -231,7 +231,8 @@ func (o *oracle) checkFaults(s status.Status, problems []status.Problem) {
 	}
 	for _, n := range s.Nodes {
 		mayRest := !n.Lost && (n.Role == cluster.Controller || runsPlan(s))
-		excused := n.Absent != "" || n.Idle && mayRest || isDrilled(s, n)
+		stoppedOnPurpose := n.Idle && mayRest || isDrilled(s, n)
+		excused := n.Absent != "" || stoppedOnPurpose
 		name := fmt.Sprintf("node %d is down (lost: %t)", n.ID, n.Lost)
 		mustList(name, ofNodes([]int32{n.ID}, isDown), !excused, func(p status.Problem) bool {
 			return p.ID == status.NodeDown && slices.Contains(p.Nodes, n.ID)

@@ -79,7 +79,7 @@ func (in *Input) lagging() Problem {
 		p.Cause += " (this step does not restart " + nodeList(*in, lists.Without(behind, step.Batch)) + ")"
 	}
 	if len(held) > 0 && overrides(in, gates.AboutISR) {
-		p.Cause += " (no override covers the gate " + held[0] + ")"
+		p.Cause += " (the override does not cover this wait)"
 	}
 	down := lists.Filter(unreachable(in, in.Inventory.Brokers), func(id int32) bool {
 		return slices.Contains(behind, id) && outageKindOf(in, id) != beingRestarted
