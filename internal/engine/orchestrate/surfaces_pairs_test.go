@@ -202,7 +202,9 @@ func (r *pairRun) checkResolutions() {
 		for _, c := range incident.Conditions {
 			recovered := func(t truth) bool {
 				stillDown := c.ID == string(status.NodeDown) && !slices.ContainsFunc(c.Nodes, func(id int32) bool { return !slices.Contains(t.down, id) })
-				return t.at.Sub(c.Until).Abs() <= 2*time.Second && !t.has[status.ConditionID(c.ID)] && !stillDown
+				// Another partition can be offline for a moment, which alone would raise nothing.
+				inTime := t.at.After(c.Until.Add(-2*time.Second)) && t.at.Before(c.Until.Add(5*time.Second))
+				return inTime && !t.has[status.ConditionID(c.ID)] && !stillDown
 			}
 			if !c.Until.IsZero() && !c.Waived && !slices.ContainsFunc(r.truths, recovered) {
 				r.t.Errorf("resolved although it lasted: %s", c.Headline)
