@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/base/cmdline"
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
@@ -145,6 +146,15 @@ func joinTargets(in *Input) []string {
 		return nil
 	}
 	return goneBrokers(in)
+}
+
+// addTargets includes the brokers of a halted plan, which cannot be added although others can.
+func addTargets(in *Input) []string {
+	if !changeMember(NodeAdd)(in, "").Possible {
+		return joinTargets(in)
+	}
+	planned := planner.ToRestart(in.State)
+	return lists.Distinct(append(joinTargets(in), in.brokersWhere(func(id int32) bool { return planned[id] })...))
 }
 
 func removeTargets(in *Input) []string {

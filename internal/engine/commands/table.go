@@ -139,7 +139,7 @@ func rules() []rule {
 		{name: NodeRestart, check: restart, targets: restartTargets},
 		{name: NodeRestore, check: restore},
 		{name: NodeAccept, check: acceptEdits, targets: acceptTargets},
-		{name: NodeAdd, check: changeMember(NodeAdd), targets: joinTargets},
+		{name: NodeAdd, check: changeMember(NodeAdd), targets: addTargets},
 		{name: NodeReplace, check: changeMember(NodeReplace), targets: joinTargets},
 		{name: NodeRemove, check: changeMember(NodeRemove), targets: removeTargets},
 		{name: Repair, check: repair},

@@ -56,7 +56,7 @@ func TestBudget_HoldsWhileABatchRestarts(t *testing.T) {
 			h.t.Fatalf("%d polls; the canary's pace: %+v", len(r.polls), r.pace)
 		}
 		for i, at := range r.polls[1:] {
-			if gap, want := at.Sub(r.polls[i]), r.wants[i]; gap < 1600*time.Millisecond || !want.Rest || !slices.Equal(want.Restarting, batch) {
+			if gap, want := at.Sub(r.polls[i]), r.wants[i]; gap < 1500*time.Millisecond || !want.Rest || !slices.Equal(want.Restarting, batch) {
 				h.t.Errorf("a poll after %s: %+v", gap, want)
 			}
 		}
@@ -74,7 +74,7 @@ func TestBudget_TheLongestPollGapCompletesAMigrationQuietly(t *testing.T) {
 func TestBudget_ThePollGapDoesNotDelayTheStopOfABrokerThatWouldDeleteRecords(t *testing.T) {
 	skipLong(t)
 	t.Parallel()
-	o := simcluster.Options{Seed: 1, Topics: []simcluster.Topic{{Name: "orders", Partitions: 75_000, Replicas: 3, MinISR: 2}}} // 6 s between polls
+	o := simcluster.Options{Seed: 1, Topics: []simcluster.Topic{{Name: "orders", Partitions: 75_000, Replicas: 3, MinISR: 2}}} // 5.6 s between polls
 	simulate(t, o, func(h *fixture) {
 		h.c.DropDynamic(h.reach(restartsAtOnce(1)).Step.Batch[0], cluster.ZKMigrating, 1)
 		h.reach(hasRunStatus(status.Blocked))

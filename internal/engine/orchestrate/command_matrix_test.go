@@ -139,6 +139,9 @@ func (f *fixture) checkCommand(c orchestrate.Command, kind string) (changed bool
 		f.t.Errorf("%+v with a %s digest was rejected (%v), but wrote:\n%s", c, kind, err, tail(f.store, len(all)-entries))
 	}
 	wellFormed := refusal == nil || refusal.Exit != 2 && !slices.Contains(aboutTheRequest, refusal.Code)
+	// A new revert is possible, but the digest of the paused one would only repeat its approval.
+	repeats := c.Verb == orchestrate.Revert && kind == "foreign" && refusal != nil
+	wellFormed = wellFormed && (!repeats || refusal.Code != "plan-runs")
 	if accepted := err == nil && changed; wellFormed && accepted != published.Possible {
 		f.t.Errorf("%+v with a %s digest: the answer is %v, but the status said %+v", c, kind, err, published)
 	}
