@@ -49,6 +49,7 @@ func watch(cmd *cobra.Command, c *client.Client, name string, out io.Writer, don
 		}
 	}, connectionNotice(cmd)
 	if canRedraw(out) {
+		c.Waiting = func() func() { return func() {} } // a progress line would overwrite the view
 		view := startLiveView(ctx, out, c, "Ctrl-C stops watching. A running plan continues.")
 		defer view.Close()
 		show, reachable = view.Show, view.setReachable

@@ -42,7 +42,6 @@ const journalTimeout = 10 * time.Second
 // and a job in the background is not stopped.
 func startLiveView(ctx context.Context, out io.Writer, c *client.Client, hint string) *liveView {
 	v := &liveView{out: out, ended: make(chan struct{})}
-	c.Waiting = func() func() { return func() {} } // a progress line would overwrite the view
 	v.readJournal = func(name string, after uint64) ([]record.Event, error) {
 		limited, cancel := context.WithTimeout(ctx, journalTimeout)
 		defer cancel()
