@@ -74,7 +74,7 @@ func TestBudget_TheLongestPollGapCompletesAMigrationQuietly(t *testing.T) {
 func TestBudget_ThePollGapDoesNotDelayTheStopOfABrokerThatWouldDeleteRecords(t *testing.T) {
 	skipLong(t)
 	t.Parallel()
-	o := simcluster.Options{Seed: 1, Topics: []simcluster.Topic{{Name: "orders", Partitions: 75_000, Replicas: 3, MinISR: 2}}} // 5.6 s between polls
+	o := simcluster.Options{Seed: 1, Topics: []simcluster.Topic{{Name: "orders", Partitions: 75_000, Replicas: 3, MinISR: 2}}} // 6 s between polls
 	simulate(t, o, func(h *fixture) {
 		h.c.DropDynamic(h.reach(restartsAtOnce(1)).Step.Batch[0], cluster.ZKMigrating, 1)
 		h.reach(hasRunStatus(status.Blocked))
