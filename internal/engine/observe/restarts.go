@@ -23,12 +23,15 @@ const (
 
 // readRestarts times the last restarts of a few brokers. The first round waits for that, as long as for any read.
 func (o *Observer) readRestarts(ctx context.Context, s *facts.Snapshot, want Want) {
+	if !want.Restarts {
+		return
+	}
 	meta := s.Meta
 	brokers := lists.Filter(o.m.Nodes, func(n config.Node) bool {
 		dirs, _ := meta[n.ID].Get()
 		return n.Role == cluster.Broker && len(n.Logs.Files) > 0 && len(dirs) > 0
 	})
-	if !want.Restarts || len(brokers) == 0 {
+	if len(brokers) == 0 {
 		return
 	}
 	first := o.restarts.refresh(ctx, o, restartsSource, restartsEvery, preflightLimit, func(ctx context.Context) ([]time.Duration, error) {

@@ -18,7 +18,7 @@ func eta(in *Input, stalled bool) (seconds *float64, overdue bool) {
 	if run == nil {
 		return offeredSeconds(in.Offer), false
 	}
-	total, overrun, pace := 0.0, 0.0, medianRestartSeconds(in.State)
+	total, overrun, pace, measured := 0.0, 0.0, medianRestartSeconds(in.State), measuredRestart(in.State)
 	for _, st := range lists.Filter(run.Plan.Steps, func(st plan.Step) bool { return run.Done[st.ID].IsZero() }) {
 		expected := st.Expected
 		switch st.Kind {
@@ -28,7 +28,7 @@ func eta(in *Input, stalled bool) (seconds *float64, overdue bool) {
 			total += max(in.Clock.Target(run.Plan)-in.Clock.Elapsed, 0).Seconds()
 			continue
 		case plan.Roll:
-			expected = cmp.Or(pace, expected, measuredRestart(in.State))
+			expected = cmp.Or(pace, expected, measured)
 		default:
 		}
 		if expected == nil {

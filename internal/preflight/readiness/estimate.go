@@ -146,7 +146,7 @@ func (r Report) Outlook() []string {
 	}
 	switch {
 	case len(unknown) > 0:
-		out = append(out, "The finish cannot be estimated for "+humanize.List(unknown, 5)+""+
+		out = append(out, "The finish cannot be estimated for "+humanize.List(unknown, 5)+
 			": a cluster could not be checked, the time of a restart is unknown, or a plan fits into no change window.")
 	case r.EarliestFinish == nil:
 		out = append(out, "No plans remain.")
