@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
 )
 
 // dateDeletions lets gates distinguish a stuck deletion from one that has just started.
@@ -40,7 +41,7 @@ func markReassignments(s *facts.Snapshot) {
 	for i := range md.Partitions {
 		p := &md.Partitions[i]
 		r := byPartition[key{p.Topic, p.Partition}]
-		p.Adding, p.Removing = r.Adding, r.Removing
+		p.Move = kraftlog.NewMove(r.Adding, r.Removing)
 	}
 	s.Metadata = facts.Known(md, s.Metadata.Source(), s.Metadata.Begun())
 }

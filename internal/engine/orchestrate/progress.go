@@ -123,7 +123,7 @@ func (p *progress) observeTopics(s facts.Snapshot, at time.Time) (changed bool) 
 			sum.assignment += int64(position+1) * int64(part.Partition+1) * (int64(id) + 1)
 		}
 		next[key] = replication{sum.partitions + 1, sum.inISR + len(part.ISR), sum.epochs + int64(part.LeaderEpoch), sum.assignment,
-			sum.reassigning || len(part.Adding)+len(part.Removing) > 0, time.Time{}}
+			sum.reassigning || part.Move != nil, time.Time{}}
 	}
 	for key, current := range next {
 		before, known := p.topics[key]

@@ -40,7 +40,7 @@ func (b *batchProgress) seeISR(s facts.Snapshot) (progressed bool) {
 	for i := range m.Partitions {
 		p := &m.Partitions[i]
 		for _, id := range p.Replicas {
-			if !b.covers(id) || slices.Contains(p.Adding, id) {
+			if !b.covers(id) || slices.Contains(p.Move.Get().Adding, id) {
 				continue
 			}
 			r, inISR := replica{p.Topic, p.Partition, id}, slices.Contains(p.ISR, id)

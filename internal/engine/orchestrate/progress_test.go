@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
 )
 
 // A broker that hung right after its start was waited for for ever: the same
@@ -74,8 +75,8 @@ func TestReassignmentsAreNotProgress(t *testing.T) {
 	var p progress
 	for i, partition := range []facts.Partition{
 		{Replicas: []int32{1, 2}, ISR: []int32{1, 2}},
-		{Replicas: []int32{1, 3, 2}, ISR: []int32{1, 2}, Adding: []int32{3}, LeaderEpoch: 1},
-		{Replicas: []int32{1, 3, 2}, ISR: []int32{1, 2, 3}, Adding: []int32{3}, LeaderEpoch: 1},
+		{Replicas: []int32{1, 3, 2}, ISR: []int32{1, 2}, Move: kraftlog.NewMove([]int32{3}, nil), LeaderEpoch: 1},
+		{Replicas: []int32{1, 3, 2}, ISR: []int32{1, 2, 3}, Move: kraftlog.NewMove([]int32{3}, nil), LeaderEpoch: 1},
 		{Replicas: []int32{1, 3}, ISR: []int32{1, 3}, LeaderEpoch: 2},
 		{Replicas: []int32{2, 3}, ISR: []int32{2, 3}, LeaderEpoch: 4},
 	} {

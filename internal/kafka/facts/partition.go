@@ -18,7 +18,8 @@ func (p Partition) OutOfSync() []int32 {
 	if len(p.ISR) >= len(p.Replicas) {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return slices.Contains(p.ISR, id) || slices.Contains(p.Adding, id) })
+	adding := p.Move.Get().Adding
+	return slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return slices.Contains(p.ISR, id) || slices.Contains(adding, id) })
 }
 
 // UnderReplicated reports whether any replica is out of sync.

@@ -46,7 +46,7 @@ func (l Log) Partitions() []Partition {
 		for _, number := range numbers {
 			p := topic.Partitions[number]
 			out = append(out, Partition{Topic: name, TopicID: topic.ID, Partition: number, HasLeader: p.HasLeader, Leader: p.Leader,
-				LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, Adding: p.Adding, Removing: p.Removing})
+				LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, Move: p.Move})
 		}
 	}
 	return out

@@ -258,8 +258,8 @@ type ZKTopic struct {
 // ZKPartition is assignment and state; HasState false when the state znode is missing.
 type ZKPartition struct {
 	Replicas        []int32
-	HasState        bool
 	ISR             []int32
+	HasState        bool
 	Leader          int32
 	LeaderEpoch     int32
 	ControllerEpoch int32
@@ -340,8 +340,7 @@ type Partition struct {
 	LeaderEpoch int32
 	Replicas    []int32
 	ISR         []int32
-	// Adding and Removing are among Replicas while a reassignment runs.
-	Adding, Removing []int32
+	Move        *kraftlog.Move `json:",omitempty"`
 }
 
 // Reassignment is a partition whose replicas are being moved.

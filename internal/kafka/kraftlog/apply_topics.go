@@ -53,10 +53,7 @@ func (s *state) topicName(rec record, id [16]byte) (string, error) {
 func (s *state) partition(rec record) error {
 	f := rec.fields()
 	number, id := f.Int32(), f.Uuid()
-	p := Partition{Replicas: f.int32s(), ISR: f.int32s(), Removing: f.int32s(), Adding: f.int32s()}
-	p.setLeader(f.Int32())
-	p.LeaderEpoch = f.Int32()
-	p.PartitionEpoch = f.Int32()
+	p := f.partition()
 	if rec.version >= 1 {
 		for range f.length(16) {
 			f.Uuid() // log directories
@@ -72,6 +69,16 @@ func (s *state) partition(rec record) error {
 	s.partitions(name)[number] = p
 	s.changed(TopicSubject(name))
 	return nil
+}
+
+// partition reads the fields that all versions of a Partition record have.
+func (f *fields) partition() Partition {
+	p := Partition{Replicas: f.int32s(), ISR: f.int32s()}
+	removing := f.int32s()
+	p.Move = NewMove(f.int32s(), removing)
+	p.setLeader(f.Int32())
+	p.LeaderEpoch, p.PartitionEpoch = f.Int32(), f.Int32()
+	return p
 }
 
 func (s *state) changePartition(rec record) error {
@@ -133,12 +140,14 @@ func (c partitionChange) merge(p Partition) Partition {
 	if c.replicas != nil {
 		p.Replicas = c.replicas
 	}
+	move := p.Move.Get()
 	if c.removing != nil {
-		p.Removing = c.removing
+		move.Removing = c.removing
 	}
 	if c.adding != nil {
-		p.Adding = c.adding
+		move.Adding = c.adding
 	}
+	p.Move = NewMove(move.Adding, move.Removing)
 	if c.leader != leaderNoChange {
 		p.setLeader(c.leader)
 		p.LeaderEpoch++

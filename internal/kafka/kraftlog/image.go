@@ -123,12 +123,31 @@ type Topic struct {
 type Partition struct {
 	Replicas       []int32
 	ISR            []int32
-	Adding         []int32
-	Removing       []int32
+	Move           *Move `json:",omitempty"`
 	Leader         int32
 	HasLeader      bool
 	LeaderEpoch    int32
 	PartitionEpoch int32
+}
+
+// Move is a running reassignment, whose brokers are among the partition's replicas. Partitions
+// refer to it by pointer, because a cluster has hundreds of thousands and almost none of them moves.
+type Move struct{ Adding, Removing []int32 }
+
+// NewMove returns nil if no replica moves.
+func NewMove(adding, removing []int32) *Move {
+	if len(adding)+len(removing) == 0 {
+		return nil
+	}
+	return &Move{adding, removing}
+}
+
+// Get also accepts nil.
+func (m *Move) Get() Move {
+	if m == nil {
+		return Move{}
+	}
+	return *m
 }
 
 // Hidden stands in for the value of a setting that may be a secret.

@@ -125,7 +125,7 @@ func (p partitionRecord) encode(topic [16]byte, number int32) ([]byte, error) {
 		version = 1
 	}
 	b := kbin.AppendUuid(kbin.AppendInt32([]byte{1, typePartition, version}, number), topic)
-	for _, ids := range [][]int32{p.Replicas, p.ISR, p.Removing, p.Adding} {
+	for _, ids := range [][]int32{p.Replicas, p.ISR, p.Move.Get().Removing, p.Move.Get().Adding} {
 		b = appendInt32s(b, ids)
 	}
 	leader := int32(-1)
@@ -234,9 +234,7 @@ func (t *partitionTable) apply(rec record) error {
 		t.clearELR(f.CompactString())
 	case typePartition:
 		number, id := f.Int32(), f.Uuid()
-		p := &partitionRecord{Partition: Partition{Replicas: f.int32s(), ISR: f.int32s(), Removing: f.int32s(), Adding: f.int32s()}}
-		p.setLeader(f.Int32())
-		p.LeaderEpoch, p.PartitionEpoch = f.Int32(), f.Int32()
+		p := &partitionRecord{Partition: f.partition()}
 		if rec.version >= 1 {
 			p.directories = f.uuids()
 		}

@@ -17,7 +17,7 @@ func reassigning(replicas, adding, removing []int32, isr ...int32) func(*View) {
 		v.Snapshot.Reassigning = known([]facts.Reassignment{{Topic: "orders", Adding: adding, Removing: removing}}, v.Now)
 		change(&v.Snapshot.Log, func(l *facts.Log) {
 			p := l.Image.Topics["orders"].Partitions[0]
-			p.Replicas, p.Adding, p.Removing, p.ISR = replicas, adding, removing, isr
+			p.Replicas, p.Move, p.ISR = replicas, kraftlog.NewMove(adding, removing), isr
 			l.Image.Topics["orders"].Partitions[0] = p
 		})
 	}

@@ -40,10 +40,11 @@ func judgeNoReassign(l *look) {
 }
 
 func (l *look) checkTarget(p *facts.Partition) {
-	if len(p.Removing) == 0 {
+	removing := p.Move.Get().Removing
+	if len(removing) == 0 {
 		return
 	}
-	target := lists.Without(p.Replicas, p.Removing)
+	target := lists.Without(p.Replicas, removing)
 	left := len(l.without(target))
 	if left == len(target) {
 		return

@@ -60,7 +60,7 @@ func partitionRecord(number int32, topic string, p kraftlog.Partition) []byte {
 		leader = -1
 	}
 	b := kbin.AppendUuid(kbin.AppendInt32(frame(3, 0), number), UUID(topic))
-	b = int32s(int32s(int32s(int32s(b, p.Replicas), p.ISR), p.Removing), p.Adding)
+	b = int32s(int32s(int32s(int32s(b, p.Replicas), p.ISR), p.Move.Get().Removing), p.Move.Get().Adding)
 	return noTags(kbin.AppendInt32(kbin.AppendInt32(kbin.AppendInt32(b, leader), p.LeaderEpoch), p.PartitionEpoch))
 }
 
