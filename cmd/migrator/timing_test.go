@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -70,8 +71,8 @@ func (w workload) open(b *testing.B) *service.Service {
 	svc, err := service.OpenWith(service.Options{File: file, DataDir: b.TempDir(), Log: slog.New(slog.DiscardHandler),
 		QuorumHealth: func(name string) quorum.Health { m, _ := svc.Machine(name); return m.QuorumHealth() },
 		ServerLog:    func(name string, id int32, most int) []string { return sims[name].ServerLog(id, most) }},
-		func(m config.Migration, record func() ([]journal.Entry, error), blobs execute.Blobs) orchestrate.Deps {
-			life := sims[m.Name].Live(simcluster.RecordFunc(record), blobs)
+		func(m config.Migration, _ func() ([]journal.Entry, error), blobs execute.Blobs) orchestrate.Deps {
+			life := sims[m.Name].Live(following(func(after uint64) ([]journal.Entry, error) { return svc.Journal(m.Name, after) }), blobs)
 			b.Cleanup(life.End)
 			return orchestrate.Deps{Observer: life, Executor: life, Canary: life}
 		})
@@ -86,6 +87,19 @@ func (w workload) open(b *testing.B) *service.Service {
 		}
 	})
 	return svc
+}
+
+// following reads each entry once. The simulator audits every action against the whole journal.
+func following(read func(after uint64) ([]journal.Entry, error)) simcluster.RecordFunc {
+	var mu sync.Mutex
+	var all []journal.Entry
+	return func() ([]journal.Entry, error) {
+		mu.Lock()
+		defer mu.Unlock()
+		more, err := read(uint64(len(all)))
+		all = append(all, more...)
+		return all, err
+	}
 }
 
 func (w workload) timeCalls(b *testing.B) {

@@ -95,9 +95,9 @@ func (m Migration) Inventory() cluster.Inventory {
 
 // Node finds a node's configuration by id.
 func (m Migration) Node(id int32) (Node, bool) {
-	for _, n := range m.Nodes {
-		if n.ID == id {
-			return n, true
+	for i := range m.Nodes { // by index, because a Node is large
+		if m.Nodes[i].ID == id {
+			return m.Nodes[i], true
 		}
 	}
 	return Node{}, false

@@ -46,9 +46,10 @@ func Edits(s record.State, snap facts.Snapshot, expected map[int32]string, store
 	last map[int32]gates.Edit) map[int32]gates.Edit {
 	edits := map[int32]gates.Edit{}
 	open, _ := s.OpenStep()
+	admitted := !AwaitsAdmission(s)
 	for id, want := range expected {
 		file, read := snap.Files[id].Get()
-		beingWritten := slices.Contains(open.Batch, id) && !AwaitsAdmission(s)
+		beingWritten := admitted && slices.Contains(open.Batch, id)
 		if !read || file.SHA256 == want || beingWritten || s.Nodes[id].Lost {
 			continue
 		}

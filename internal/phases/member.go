@@ -111,14 +111,13 @@ func Strays(s record.State, snap facts.Snapshot, inv cluster.Inventory) (ids []i
 	passed := func(p cluster.Phase) bool {
 		return s.Did(string(p)) || s.Run != nil && s.Run.Plan.Called() == string(p)
 	}
-	planned := planner.ToRestart(s)
 	for _, n := range inv.Brokers {
-		if s.Nodes[n.ID].Wrote && !s.Nodes[n.ID].Returned || planned[n.ID] {
+		if s.Nodes[n.ID].Wrote && !s.Nodes[n.ID].Returned {
 			continue
 		}
 		mode := expectedMode(s, snap, n)
 		behind := mode == cluster.ZK && passed(cluster.Load) || (mode == cluster.ZK || mode == cluster.ZKMigrating) && passed(cluster.Hybrid)
-		if behind {
+		if behind && !planner.WillRestart(s, n.ID) {
 			ids = append(ids, n.ID)
 		}
 	}

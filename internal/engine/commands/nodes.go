@@ -153,8 +153,8 @@ func addTargets(in *Input) []string {
 	if !changeMember(NodeAdd)(in, "").Possible {
 		return joinTargets(in)
 	}
-	planned := planner.ToRestart(in.State)
-	return lists.Distinct(append(joinTargets(in), in.brokersWhere(func(id int32) bool { return planned[id] })...))
+	planned := in.brokersWhere(func(id int32) bool { return planner.WillRestart(in.State, id) })
+	return lists.Distinct(append(joinTargets(in), planned...))
 }
 
 func removeTargets(in *Input) []string {

@@ -62,6 +62,7 @@ type Input struct {
 	quorum      quorum.Summary
 	admitting   bool // the open step still waits for its gates
 	stopped     []int32
+	judged      []int32 // by the gates of the open step
 	impairments []gates.Impairment
 	held        bool // a pause or a hold keeps the open step from beginning, so its nodes should be up
 
@@ -77,6 +78,8 @@ type Blobs interface {
 // prepare derives what many parts of a status need.
 func (in *Input) prepare() {
 	in.Inventory, in.stopped = in.Config.Inventory(), in.State.Stopped()
+	open, _ := in.State.OpenStep()
+	in.judged = in.State.Judged(open)
 	in.held = in.Hold != nil || phases.Paused(in.State)
 	in.leader = in.Snapshot.Leader(in.Inventory.Controllers)
 	in.quorum, in.admitting = in.Pulse.Judge(in.Snapshot, in.Inventory.Controllers), phases.AwaitsAdmission(in.State)

@@ -18,7 +18,8 @@ func watched(in *Input, n cluster.Node) bool {
 	if m := in.State.Member(); (m != nil && m.Node == n.ID || beingRestored(in, n.ID)) && !in.Snapshot.API[n.ID].Known() {
 		return false // the advice to start it would bypass the plan's gates
 	}
-	if step, ok := in.State.OpenStep(); ok && !in.held && slices.Contains(in.State.Judged(step), n.ID) || slices.Contains(in.stopped, n.ID) || in.State.Nodes[n.ID].Lost {
+	restarting := !in.held && slices.Contains(in.judged, n.ID)
+	if restarting || slices.Contains(in.stopped, n.ID) || in.State.Nodes[n.ID].Lost {
 		return false
 	}
 	return n.Role == cluster.Broker || in.State.Phase.Index() >= cluster.Load.Index() || in.State.Did(string(cluster.Initial))

@@ -17,23 +17,14 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// ToRestart is the set of nodes that the remaining steps of the running plan restart.
-func ToRestart(s record.State) map[int32]bool {
-	if s.Run == nil {
-		return nil
+// WillRestart reports whether a remaining step of the running plan restarts the node.
+func WillRestart(s record.State, id int32) bool {
+	if s.Run == nil || len(s.Left([]int32{id})) == 0 {
+		return false
 	}
-	ids := map[int32]bool{}
-	for _, step := range s.Run.Plan.Steps {
-		if !s.Run.Done[step.ID].IsZero() {
-			continue
-		}
-		for _, id := range s.Left(step.Batch) {
-			if step.Stops(id) {
-				ids[id] = true
-			}
-		}
-	}
-	return ids
+	return slices.ContainsFunc(s.Run.Plan.Steps, func(step plan.Step) bool {
+		return slices.Contains(step.Batch, id) && s.Run.Done[step.ID].IsZero() && step.Stops(id)
+	})
 }
 
 // newcomers are the brokers that were listed after the last approval. No plan has read their files.
@@ -195,7 +186,7 @@ func (b *memberBuilder) wantedFile(found facts.File, serving bool) (file []byte,
 	id := b.node.ID
 	known := b.state.Nodes[id].File != "" && b.state.Nodes[id].Absent == ""
 	switch {
-	case b.In.Plan.Name == plan.NodeAdd && ToRestart(b.state)[id]:
+	case b.In.Plan.Name == plan.NodeAdd && WillRestart(b.state, id):
 		return nil, nil, fmt.Errorf("the running plan already includes broker %d: if its disk is empty, use %s", id, cmdline.For(b.In.Migration.Name, "migrator node replace").Code())
 	case b.In.Plan.Name == plan.NodeAdd:
 		return b.deriveFiles(found)
