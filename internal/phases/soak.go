@@ -43,7 +43,8 @@ func (c Clock) Stands(s record.State, now time.Time) (stands, known bool) {
 // begins a new span) and that lie at most maxGap apart. write is the kind of
 // entry that journals the result now, empty for none: a soak lasts for days, so
 // only what a restart of the service needs to know is written, and a pause that lasts.
-func Account(c Clock, s record.State, j gates.Judgement, snap facts.Snapshot, maxGap time.Duration, now time.Time) (out Clock, write record.Kind) {
+func Account(c Clock, s record.State, j gates.Judgement, snap facts.Snapshot, maxGap, timeout time.Duration,
+	now time.Time) (out Clock, write record.Kind) {
 	if !s.Soaking() {
 		c.LastPass = time.Time{}
 		return c, ""
@@ -59,8 +60,10 @@ func Account(c Clock, s record.State, j gates.Judgement, snap facts.Snapshot, ma
 	if begins {
 		c.compareWith(snap)
 	}
-	v := c.judgeSoak(j, snap, s.Run.Plan.Limits, now)
-	if c.Interruption = ""; v.election && s.Run.Plan.Limits.TolerantSoak {
+	limits := s.Run.Plan.Limits
+	limits.StepTimeout = max(limits.StepTimeout, timeout) // the default follows the cluster's size
+	v := c.judgeSoak(j, snap, limits, now)
+	if c.Interruption = ""; v.election && limits.TolerantSoak {
 		c.noteElection(now)
 	}
 	c.PausedBy = cmp.Or(v.first[interrupts], v.first[pauses])

@@ -44,3 +44,18 @@ func TestATolerantSoakResetsOnlyForWhatSpeaksAgainstDualWrite(t *testing.T) {
 		})
 	}
 }
+
+func TestSoak_ToleratesLagForTheStepTimeoutOfALargeCluster(t *testing.T) {
+	for timeout, reset := range map[time.Duration]bool{0: true, time.Hour: false} {
+		k := beginSoak(t)
+		k.timeout, k.b.s.Run.Plan.Limits = timeout, plan.Limits{TolerantSoak: true, StepTimeout: 10 * time.Minute}
+		k.seen(poll, good())
+		k.seen(poll, good())
+		lagging := gates.Judged{Verdict: gates.Verdict{Gate: gates.DualWrite, Result: gates.Fail, Lagging: true}, Sets: []string{SoakSet}}
+		lagging.Since = k.now.Add(-20 * time.Minute)
+		k.seen(poll, gates.Judgement{Verdicts: []gates.Judged{lagging}})
+		if (k.clock.Elapsed == 0) != reset {
+			t.Errorf("timeout %s: the soak is at %s", timeout, k.clock.Elapsed)
+		}
+	}
+}

@@ -16,10 +16,11 @@ import (
 
 // soak plays snapshots, one poll apart, through the clock as the service does.
 type soak struct {
-	t     *testing.T
-	b     *story
-	clock Clock
-	now   time.Time
+	t       *testing.T
+	b       *story
+	clock   Clock
+	now     time.Time
+	timeout time.Duration
 }
 
 const poll = 2 * time.Second
@@ -35,7 +36,7 @@ func (k *soak) seen(after time.Duration, j gates.Judgement) bool {
 	k.now = k.now.Add(after)
 	snap := dualWriting()
 	snap.Begun = k.now
-	clock, write := Account(k.clock, k.b.s, j, snap, 11*time.Second, k.now)
+	clock, write := Account(k.clock, k.b.s, j, snap, 11*time.Second, k.timeout, k.now)
 	k.clock = clock
 	if write != "" {
 		k.b.add(write, clock.Entry(write))
@@ -192,7 +193,7 @@ func TestARestartTakesTheNewLeaderAndBrokersForTheNextSpan(t *testing.T) {
 		l.Leader, l.Epoch = 3001, 9
 		l.Image.Brokers[2] = kraftlog.Broker{ID: 2, Incarnation: "again"}
 	})
-	c, _ := Account(k.clock, k.b.s, bad(gates.BrokersSteady, gates.Fail), snap, 11*time.Second, snap.Begun)
+	c, _ := Account(k.clock, k.b.s, bad(gates.BrokersSteady, gates.Fail), snap, 11*time.Second, 0, snap.Begun)
 	if c.Leader != 3001 || c.LeaderEpoch != 9 || c.Incarnations[2] != "again" {
 		t.Errorf("the new span begins with leader %d/%d and broker 2 %q; it would restart for ever", c.Leader, c.LeaderEpoch, c.Incarnations[2])
 	}
@@ -204,7 +205,7 @@ func TestNoSoakNoClock(t *testing.T) {
 		"before the soak step": begin(t).at(cluster.DualWrite).approved(built(t, cluster.DualWrite, dualWriting()).Plan).s,
 		"after the soak":       begin(t).at(cluster.DualWrite).approved(built(t, cluster.DualWrite, dualWriting()).Plan).closed("soak-begin", "drill-clean", "drill-crash", "soak-end").s,
 	} {
-		c, write := Account(Clock{LastPass: moment}, s, good(), dualWriting(), time.Minute, moment.Add(poll))
+		c, write := Account(Clock{LastPass: moment}, s, good(), dualWriting(), time.Minute, 0, moment.Add(poll))
 		if c.Elapsed != 0 || write != "" || !c.LastPass.IsZero() {
 			t.Errorf("%s: counted %s, journalled %q", name, c.Elapsed, write)
 		}
@@ -221,7 +222,7 @@ func days(t *testing.T, judged func(look int) gates.Judgement) []record.Kind {
 	for look := range 7 * 24 * 60 {
 		now = now.Add(time.Minute)
 		snap.Begun = now
-		next, write := Account(clock, b.s, judged(look), snap, 2*time.Minute, now)
+		next, write := Account(clock, b.s, judged(look), snap, 2*time.Minute, 0, now)
 		clock = next
 		if write != "" {
 			b.add(write, clock.Entry(write))

@@ -83,7 +83,7 @@ func (m *Machine) take(s facts.Snapshot) {
 	m.rec.recordObservations(m.eval.Snapshot)
 	m.eval.judge()
 	m.run.expireOverrides()
-	m.rec.account(m.eval.Snapshot, m.eval.Judgement, m.eval.pollGap(), now)
+	m.rec.account(m.eval.Snapshot, m.eval.Judgement, m.eval.pollGap(), m.eval.StepTimeout, now)
 	m.run.monitor = m.run.monitor.Observe(m.statusInput(), m.eval.memory)
 	m.run.watchApproval()
 	m.incidents.observe(m.run.monitor, now)

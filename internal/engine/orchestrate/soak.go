@@ -19,7 +19,7 @@ func (j *recorder) stopClock() {
 }
 
 // account advances the soak clock by one snapshot. The clock is paused during a drill.
-func (j *recorder) account(s facts.Snapshot, judgement gates.Judgement, pollGap time.Duration, now time.Time) {
+func (j *recorder) account(s facts.Snapshot, judgement gates.Judgement, pollGap, timeout time.Duration, now time.Time) {
 	if required, changed := phases.RequiredSoak(j.state, j.cfg); changed {
 		j.clock.Required, j.clock.Interruption = required, ""
 		j.append(record.KindSoak, service, j.clock.Entry(record.KindSoak))
@@ -28,7 +28,7 @@ func (j *recorder) account(s facts.Snapshot, judgement gates.Judgement, pollGap 
 		j.clock = phases.AfterDrill(j.clock, s)
 		return
 	}
-	clock, write := phases.Account(j.clock, j.state, judgement, s, maxGap(j.cfg.Gates, pollGap), now)
+	clock, write := phases.Account(j.clock, j.state, judgement, s, maxGap(j.cfg.Gates, pollGap), timeout, now)
 	j.clock = clock
 	if write != "" {
 		j.append(write, service, clock.Entry(write))

@@ -260,7 +260,7 @@ func appendIdleWeek(b *testing.B, s *journal.Store, brokers int, everyMinute boo
 	for minute := range 7 * 24 * 60 {
 		now := noon.Add(time.Duration(minute) * time.Minute)
 		snap := facts.Snapshot{Begun: now, Log: facts.Known(facts.Log{Leader: 3001, Epoch: 4, Image: image}, "test", now)}
-		next, kind := phases.Account(clock, state, good, snap, 2*time.Minute, now)
+		next, kind := phases.Account(clock, state, good, snap, 2*time.Minute, 0, now)
 		clock = next
 		if everyMinute {
 			kind = record.KindSoak
