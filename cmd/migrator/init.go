@@ -144,14 +144,14 @@ func (a asked) checkSource() error {
 
 // inspect reads ZooKeeper and looks at the brokers' hosts or pods.
 func (a asked) inspect(ctx context.Context, login *config.SSH) (c draft.Cluster, err error) {
-	ctx, cancel := context.WithTimeout(ctx, survey.DiscoverLimit+survey.InspectTimeout)
-	defer cancel()
 	if a.pod.Namespace == "" {
 		if c, err = a.discover(ctx, config.Kafka{}); err == nil {
 			err = survey.InspectHosts(ctx, &c, login)
 		}
 		return c, err
 	}
+	ctx, cancel := context.WithTimeout(ctx, survey.DiscoverLimit+survey.InspectTimeout)
+	defer cancel()
 	if a.pod.Kubeconfig != "" {
 		if a.pod.Kubeconfig, err = filepath.Abs(a.pod.Kubeconfig); err != nil {
 			return c, err

@@ -39,8 +39,9 @@ determined.`,
 		Example: "  migrator quorum inspect copies/controller-1 copies/controller-2 copies/broker-7",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			reading := startActivityAfter(cmd.ErrOrStderr(), "Reading the metadata logs", quietFor)
 			doc, err := inspectDirs(cmd.Context(), args)
-			if err != nil {
+			if reading.stop(); err != nil {
 				return err
 			}
 			err = printResult(cmd.OutOrStdout(), asJSON, doc, doc.text())

@@ -240,6 +240,7 @@ func (r *repair) plan() (recovery.Plan, error) {
 		return recovery.Plan{}, usagef("name the failed controller with --node ID; %s shows which one has failed", r.target.selector.Command("status").Code())
 	}
 	fmt.Fprintln(r.cmd.ErrOrStderr(), "Querying the controllers and reading every node. Nothing is changed.")
+	defer startActivityAfter(r.cmd.ErrOrStderr(), "Planning", quietFor).stop()
 	s, err := r.target.reader.Survey(r.cmd.Context())
 	if err == nil {
 		s.Seen, err = recoveryrun.LastSeen(r.target.dir)

@@ -47,6 +47,7 @@ func (f *quorumFlags) diagnose(cmd *cobra.Command, args []string) (healthDoc, er
 	if localErr != nil {
 		return healthDoc{}, localErr
 	}
+	defer startActivityAfter(cmd.ErrOrStderr(), "Checking the quorum", quietFor).stop()
 	result, err := t.checker().Diagnose(cmd.Context())
 	return healthDoc{result}, err
 }

@@ -20,7 +20,7 @@ import (
 	"migrator/internal/remote/sshlink"
 )
 
-// InspectTimeout limits the total time for inspecting all hosts.
+// InspectTimeout limits the inspection of a namespace. Each host has its own limit, however many there are.
 const InspectTimeout = 3 * time.Minute
 
 // hostResult is the result of inspecting one host.

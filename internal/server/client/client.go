@@ -225,6 +225,7 @@ func (c *Client) Audit(ctx context.Context, name string) (out gates.Audit, err e
 
 // Snapshot has the service write an archive of its data directory.
 func (c *Client) Snapshot(ctx context.Context) (out mirror.Snapshot, err error) {
+	defer c.Waiting()()
 	err = c.call(ctx, http.MethodPost, "/api/v1/snapshot", &out)
 	return out, err
 }
