@@ -2,13 +2,14 @@ package observe
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"migrator/internal/config"
@@ -18,11 +19,15 @@ import (
 )
 
 // newHighLatencyCluster starts healthy brokers that delay each response by 60 ms.
-func newHighLatencyCluster(t *testing.T, brokers int) *kfake.Cluster {
+func newHighLatencyCluster(t *testing.T, memory *kfake.VirtualNetwork, brokers int) *kfake.Cluster {
 	t.Helper()
-	c, err := kfake.NewCluster(kfake.NumBrokers(brokers), kfake.ClusterID("abc"), kfake.SeedTopics(3, "orders"),
+	ports := make([]int, brokers)
+	for i := range ports {
+		ports[i] = 9000 + i
+	}
+	c, err := kfake.NewCluster(kfake.Ports(ports...), kfake.ClusterID("abc"), kfake.SeedTopics(3, "orders"),
 		kfake.ListenFn(func(network, address string) (net.Listener, error) {
-			l, err := net.Listen(network, address)
+			l, err := memory.Listen(network, address)
 			return delayedListener{l}, err
 		}))
 	if err != nil {
@@ -50,9 +55,10 @@ func (c delayedConn) Write(response []byte) (int, error) {
 // would time out from the second poll on.
 func TestPoll_ReachesAllBrokersOfLargeHighLatencyCluster(t *testing.T) {
 	for _, brokers := range []int{60, 300} {
-		t.Run(fmt.Sprint(brokers), func(t *testing.T) {
-			c := newHighLatencyCluster(t, brokers)
-			reader, err := kafkaread.OpenBrokers(c.ListenAddrs()[:3])
+		synctest.Test(t, func(t *testing.T) {
+			var memory kfake.VirtualNetwork
+			c := newHighLatencyCluster(t, &memory, brokers)
+			reader, err := kafkaread.OpenBrokers(c.ListenAddrs()[:3], kafkaread.WithLogin(kgo.Dialer(memory.DialContext)))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kafkaread"
@@ -43,7 +44,7 @@ type probed struct {
 	avoided []string
 }
 
-func newProbed() *probed {
+func newProbed(m config.Migration) *probed {
 	p := &probed{epoch: 3, logins: facts.ScramUsers{"app": {"SCRAM-SHA-512"}}}
 	current := func() kafkaread.TopicVersion {
 		return kafkaread.TopicVersion{ID: "A", LeaderEpochs: map[int32]int32{0: p.epoch}}
@@ -69,7 +70,7 @@ func newProbed() *probed {
 		}
 		return facts.ScramUsers{"app": {"SCRAM-SHA-512"}}, nil
 	}
-	p.topic, p.Observer = current, newObserver(threeAndThree(), Deps{}, s)
+	p.topic, p.Observer = current, newObserver(m, Deps{}, s)
 	return p
 }
 
@@ -93,7 +94,7 @@ func TestProbe_DatesALackOnlyIfOneChangeNeverArrives(t *testing.T) {
 		}, ""},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			p := newProbed()
+			p := newProbed(threeAndThree())
 			tt.fault(p)
 			var s facts.Snapshot
 			for range 20 {
@@ -119,4 +120,29 @@ func TestProbe_DatesALackOnlyIfOneChangeNeverArrives(t *testing.T) {
 			closed(t, p.Observer)
 		})
 	}
+}
+
+func TestProbe_ALargeClusterRestsOnlyWhileNoNodeIsAboutToStop(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := threeAndThree()
+		for id := int32(4); id <= 600; id++ {
+			m.Nodes = append(m.Nodes, node(id, cluster.Broker))
+		}
+		p := newProbed(m)
+		oldest := func(idle bool) (age time.Duration) {
+			for range 8 {
+				wait(t, 10*time.Second)
+				s := p.Round(t.Context(), Want{Log: true, Probes: true, Idle: idle, Machines: []int32{}})
+				age = max(age, s.Begun.Sub(s.Probes[2].Begun()))
+			}
+			return age
+		}
+		if age, gap := oldest(true), facts.IdleProbeGap(600); age <= 2*probeEvery || age > gap {
+			t.Errorf("an idle probe gets %s old, with a gap of %s", age, gap)
+		}
+		if age := oldest(false); age > probeEvery {
+			t.Errorf("a probe gets %s old before a stop", age)
+		}
+		closed(t, p.Observer)
+	})
 }
