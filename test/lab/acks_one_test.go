@@ -29,6 +29,7 @@ import (
 	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/lab"
 	"migrator/internal/remote/connect/certtest"
+	"migrator/test/delayproxy"
 )
 
 // With ZooKeeper 100 ms away, a ZooKeeper-mode leader learns of its successor seconds too late.
@@ -63,7 +64,7 @@ func TestAcksOne_HybridLosesNoMoreThanLoad(t *testing.T) {
 }
 
 func compareLoss(t *testing.T, c *lab.Cluster, java, librdkafka []string) {
-	admin, proxy := adminOf(t, c), startDelayProxy(t, c.ZooKeeperConnect(), 0)
+	admin, proxy := adminOf(t, c), delayproxy.Start(t, c.ZooKeeperConnect(), 0)
 	var idle []string
 	for i := range 30 {
 		idle = append(idle, fmt.Sprint("idle-", i))
@@ -72,11 +73,11 @@ func compareLoss(t *testing.T, c *lab.Cluster, java, librdkafka []string) {
 	createSpreadTopics(t, admin, linePartitions, "java-default", "java-acks-1", "librdkafka-default", "librdkafka-acks-1")
 	o := quick()
 	o.Name, o.CanaryInterval, o.StepTimeout = "payments", "500ms", "6m"
-	yaml := replaceText(t, c.MigrationsYAML(o), c.ZooKeeperConnect(), proxy.address) + "    roll: {leaders: after-batch}\n" +
+	yaml := replaceText(t, c.MigrationsYAML(o), c.ZooKeeperConnect(), proxy.Address) + "    roll: {leaders: after-batch}\n" +
 		"    procedure: " + cmp.Or(os.Getenv("MIGRATOR_PROCEDURE"), config.Tuned) + "\n"
 	op := newOperatorOf(t, c, o.Name, yaml)
 	op.drive(6*time.Minute, offers("load"))
-	proxy.delay.Store(int64(100 * time.Millisecond))
+	proxy.SetDelay(100 * time.Millisecond)
 	producers := []*lineProducer{
 		startJavaProducer(t, "java-default", java...), startJavaProducer(t, "java-acks-1", append(slices.Clip(java), "acks=1")...),
 		startLibrdkafkaProducer(t, "librdkafka-default", librdkafka...),

@@ -20,6 +20,7 @@ import (
 	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/phases/gates"
 	"migrator/internal/rehearse/lab"
+	"migrator/test/delayproxy"
 )
 
 func TestApplications_KeepWorkingAndAHangIsNamed(t *testing.T) {
@@ -169,8 +170,8 @@ func TestApplications_AThousandGroupsAreReadFromADistantOldBroker(t *testing.T) 
 			t.Fatal(err)
 		}
 	}
-	proxy := startDelayProxy(t, c.Bootstrap()[0], 20*time.Millisecond)
-	brokers, err := kafkaread.OpenBrokers([]string{proxy.address})
+	proxy := delayproxy.Start(t, c.Bootstrap()[0], 20*time.Millisecond)
+	brokers, err := kafkaread.OpenBrokers([]string{proxy.Address})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -179,7 +180,7 @@ func TestApplications_AThousandGroupsAreReadFromADistantOldBroker(t *testing.T) 
 		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second) // as in a sample
 		defer cancel()
 		begun := time.Now()
-		groups, err := brokers.Groups(ctx, proxy.address, func(string) bool { return true }, func(name string) bool { return name == critical })
+		groups, err := brokers.Groups(ctx, proxy.Address, func(string) bool { return true }, func(name string) bool { return name == critical })
 		maps.DeleteFunc(groups, func(name string, g *kafkaread.Group) bool {
 			return !g.Read || len(g.Offsets) != 1 || name != fmt.Sprint("group-", g.Offsets[0].Offset)
 		})
@@ -189,7 +190,7 @@ func TestApplications_AThousandGroupsAreReadFromADistantOldBroker(t *testing.T) 
 	if len(read("")) != count {
 		t.Error("not every group was read")
 	}
-	proxy.delay.Store(int64(time.Second))
+	proxy.SetDelay(time.Second)
 	some := read("")
 	for i := range count {
 		if name := fmt.Sprint("group-", i); some[name] == nil {

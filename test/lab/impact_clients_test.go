@@ -4,11 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -17,54 +14,6 @@ import (
 	"migrator/internal/base/sleep"
 	"migrator/internal/rehearse/lab"
 )
-
-// delayProxy delays every request by the same time, however many are in flight, as distance does.
-type delayProxy struct {
-	address string
-	delay   atomic.Int64
-}
-
-func startDelayProxy(t *testing.T, target string, delay time.Duration) *delayProxy {
-	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = listener.Close() })
-	p := &delayProxy{address: listener.Addr().String()}
-	p.delay.Store(int64(delay))
-	go func() {
-		for client, err := listener.Accept(); err == nil; client, err = listener.Accept() {
-			go p.forward(t.Context(), client, target)
-		}
-	}()
-	return p
-}
-
-func (p *delayProxy) forward(ctx context.Context, client net.Conn, target string) {
-	defer client.Close()
-	server, err := new(net.Dialer).DialContext(ctx, "tcp", target)
-	if err != nil {
-		return
-	}
-	type packet struct {
-		data []byte
-		due  time.Time
-	}
-	line := make(chan packet, 4096)
-	defer close(line)
-	go func() { _, _ = io.Copy(client, server); _ = client.Close() }()
-	go func() {
-		defer server.Close()
-		for next := range line {
-			time.Sleep(time.Until(next.due))
-			_, _ = server.Write(next.data) // the other direction closes the connection
-		}
-	}()
-	buffer := make([]byte, 32<<10)
-	for n, err := client.Read(buffer); err == nil; n, err = client.Read(buffer) {
-		line <- packet{append([]byte(nil), buffer[:n]...), time.Now().Add(time.Duration(p.delay.Load()))}
-	}
-}
 
 type timeSpan struct{ from, to time.Time }
 

@@ -23,6 +23,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse/lab"
+	"migrator/test/delayproxy"
 )
 
 type impactShape struct {
@@ -67,7 +68,7 @@ type impactTrial struct {
 	c      *lab.Cluster
 	zk     *zk.Conn
 	client *kgo.Client
-	proxy  *delayProxy
+	proxy  *delayproxy.Proxy
 	sample map[string]map[int32]kgo.Offset
 	report func(name string, value float64)
 }
@@ -75,7 +76,7 @@ type impactTrial struct {
 func newImpactTrial(t *testing.T, shape impactShape, report func(string, float64)) *impactTrial {
 	c := startCluster(t, lab.Options{ExtraBroker: []string{"log.index.size.max.bytes=65536"}})
 	client, err := kgo.NewClient(kgo.SeedBrokers(c.Bootstrap()...), kgo.MetadataMinAge(100*time.Millisecond))
-	r := &impactTrial{shape, t, c, connectZooKeeper(t, c), client, startDelayProxy(t, c.ZooKeeperConnect(), shape.delay), map[string]map[int32]kgo.Offset{}, report}
+	r := &impactTrial{shape, t, c, connectZooKeeper(t, c), client, delayproxy.Start(t, c.ZooKeeperConnect(), shape.delay), map[string]map[int32]kgo.Offset{}, report}
 	r.check(err)
 	t.Cleanup(client.Close)
 	create := kmsg.CreateTopicsRequest{TimeoutMillis: 60_000}
@@ -181,7 +182,7 @@ func (r *impactTrial) reportImpact(p *producers, periods map[string]timeSpan) {
 func (r *impactTrial) withMigrator() {
 	o := quick()
 	o.Name, o.CanaryInterval, o.StepTimeout = "payments", "500ms", "6m"
-	yaml := replaceText(r.t, r.c.MigrationsYAML(o), r.c.ZooKeeperConnect(), r.proxy.address) + "    roll: {leaders: after-batch}\n"
+	yaml := replaceText(r.t, r.c.MigrationsYAML(o), r.c.ZooKeeperConnect(), r.proxy.Address) + "    roll: {leaders: after-batch}\n"
 	op := newOperatorOf(r.t, r.c, o.Name, yaml)
 	approve := func(name, estimate string) {
 		s := op.drive(6*time.Minute, offers(name))
@@ -233,7 +234,7 @@ func (r *impactTrial) byHand() {
 		restart(id, func(file string) string { return file + quorum })
 	}
 	r.observeTakeover()
-	r.proxy.delay.Store(0)               // to reach the same starting point sooner
+	r.proxy.SetDelay(0)                  // to reach the same starting point sooner
 	for _, id := range r.c.BrokerIDs() { // a leader whose ISR change was lost at the takeover needs a restart
 		patience := time.Now().Add(15 * time.Second)
 		if r.await(func() bool { return r.fullISRs() || time.Now().After(patience) }); !r.fullISRs() {
@@ -257,14 +258,14 @@ func (r *impactTrial) byHand() {
 		r.await(func() bool { return !r.fullISRs() })
 		r.await(r.fullISRs)
 	}
-	r.proxy.delay.Store(int64(r.delay))
+	r.proxy.SetDelay(r.delay)
 	if measure("stop 1", toKRaft); r.partitions == 1 {
 		measure("election 1", r.electAll)
-		r.proxy.delay.Store(0)
+		r.proxy.SetDelay(0)
 		measure("stop without delay", toKRaft)
 		measure("election without delay", r.electAll)
 		broker = 2
-		r.proxy.delay.Store(int64(r.delay))
+		r.proxy.SetDelay(r.delay)
 		measure("stop 2", toKRaft)
 	}
 	r.reportImpact(p, periods)
@@ -295,7 +296,7 @@ func (r *impactTrial) startControllers() string {
 		"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT\n"
 	for i, id := range r.c.ControllerIDs() {
 		write(r.t, r.c.PropertiesPath(id), quorum+fmt.Sprintf("process.roles=controller\nnode.id=%d\nlisteners=CONTROLLER://%s\nlog.dirs=%s\nzookeeper.connect=%s\ninter.broker.listener.name=PLAINTEXT\n",
-			id, r.c.ControllerAddresses()[i], r.c.DataDir(id), r.proxy.address))
+			id, r.c.ControllerAddresses()[i], r.c.DataDir(id), r.proxy.Address))
 		_, err := r.c.Tool(ctx, fmt.Sprint(id), "kafka.tools.StorageTool", "format", "--cluster-id="+md.Cluster, "--config", r.c.PropertiesPath(id))
 		r.check(err, r.c.Start(ctx, fmt.Sprint(id)))
 	}

@@ -71,7 +71,7 @@ func report(b *testing.B, name string, n int, since, now usage) {
 
 // BenchmarkRound measures one poll of an idle service in dual-write.
 func BenchmarkRound(b *testing.B) {
-	m := startChild(b, thousandBrokers)
+	m, _ := startChild(b, thousandBrokers)
 	o := newObserver(b, m)
 	want := observe.Want{MinISR: true, Quorum: true, Log: true, WayBack: true, Rest: true, Machines: []int32{}}
 	resetPeak()
@@ -104,7 +104,7 @@ func BenchmarkRound(b *testing.B) {
 // BenchmarkParity reads every topic from ZooKeeper and compares it with the metadata log while
 // regular polls continue.
 func BenchmarkParity(b *testing.B) {
-	m := startChild(b, thousandBrokers)
+	m, _ := startChild(b, thousandBrokers)
 	for range b.N {
 		measureAudit(b, m)
 	}

@@ -1,9 +1,10 @@
 package simwire
 
 import (
+	"bufio"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"testing"
@@ -45,7 +46,7 @@ func TestMain(m *testing.M) {
 }
 
 // serveAsChild serves a cluster in dual-write, prints its configuration, and returns when stdin is
-// closed.
+// closed. It answers each line with the number of ZooKeeper requests so far.
 func serveAsChild(spec string) error {
 	var s size
 	if err := json.Unmarshal([]byte(spec), &s); err != nil {
@@ -69,12 +70,16 @@ func serveAsChild(spec string) error {
 	if err := json.NewEncoder(os.Stdout).Encode(m); err != nil {
 		return fmt.Errorf("print the cluster configuration: %w", err)
 	}
-	_, err = io.Copy(io.Discard, os.Stdin)
-	return err
+	questions := bufio.NewScanner(os.Stdin)
+	for questions.Scan() {
+		requests, _ := f.Asked()
+		fmt.Println(requests)
+	}
+	return questions.Err()
 }
 
 // startChild starts a child process that serves a cluster in dual-write.
-func startChild(t testing.TB, s size) config.Migration {
+func startChild(t testing.TB, s size) (m config.Migration, zooKeeperRequests func() int) {
 	t.Helper()
 	spec, err := json.Marshal(s)
 	if err != nil {
@@ -100,9 +105,14 @@ func startChild(t testing.TB, s size) config.Migration {
 		}
 		t.Logf("the fake servers used %s of CPU time", cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
 	})
-	var m config.Migration
-	if err := json.NewDecoder(out).Decode(&m); err != nil {
+	answers := json.NewDecoder(out)
+	if err := answers.Decode(&m); err != nil {
 		t.Fatal(err)
 	}
-	return m
+	return m, func() (n int) {
+		if _, err := fmt.Fprintln(in); errors.Join(err, answers.Decode(&n)) != nil {
+			t.Fatal("the fake servers do not answer")
+		}
+		return n
+	}
 }

@@ -80,7 +80,7 @@ const idlePolls = 10
 
 func measureIdle(b *testing.B, of size) {
 	service.SaveMemory()
-	m := startChild(b, of)
+	m, zooKeeperRequests := startChild(b, of)
 	m.Canary.Off, m.Gates.DerivesFactAge = true, true
 	store := simcluster.NewStore()
 	if _, err := store.Append(string(record.KindMoved), "this benchmark", 1, record.Body{Moved: &record.Moved{From: cluster.Load, To: cluster.DualWrite}}, func(journal.Entry) error { return nil }); err != nil {
@@ -100,7 +100,7 @@ func measureIdle(b *testing.B, of size) {
 	updates, unsubscribe := machine.Subscribe()
 	defer unsubscribe()
 	resetPeak()
-	since, written := currentUsage(b), journalSize(b, store)
+	since, written, asked := currentUsage(b), journalSize(b, store), zooKeeperRequests()
 	var decided time.Duration // from the end of a poll until its status is published
 	b.ResetTimer()
 	for range idlePolls {
@@ -118,6 +118,7 @@ func measureIdle(b *testing.B, of size) {
 	report(b, "round", idlePolls, since, now)
 	b.ReportMetric(100*(now.cpu-since.cpu).Seconds()/now.at.Sub(since.at).Seconds(), "%-of-a-core")
 	b.ReportMetric(float64(now.read-since.read)/(1<<20)/now.at.Sub(since.at).Seconds(), "wire-MiB/s")
+	b.ReportMetric(float64(zooKeeperRequests()-asked)/now.at.Sub(since.at).Seconds(), "zk-requests/s")
 	b.ReportMetric(peakRSS(b), "peak-MiB")
 	if phase := machine.Status().Phase; *phase != cluster.DualWrite {
 		b.Errorf("the phase is %s", *phase)

@@ -9,7 +9,7 @@ import (
 )
 
 // Run returns the combined output of a command, and fails the test if the command fails.
-func Run(t *testing.T, name string, args ...string) string {
+func Run(t testing.TB, name string, args ...string) string {
 	t.Helper()
 	out, err := exec.CommandContext(t.Context(), name, args...).CombinedOutput()
 	if err != nil {
