@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"sync"
 	"testing"
 
 	"migrator/internal/config"
@@ -53,7 +54,7 @@ func TestReach_AMissingToolIsNotABlockedConnection(t *testing.T) {
 	}
 	access := config.Access{Kind: config.Wrapper, Argv: []string{"sh", "-c", `PATH=$0; [ -x "$0/$1" ] && exec "$@"; echo "OCI runtime exec failed" >&2; exit 1`, tools}}
 	l := looker{machine: remote.NewWrapper(access.Argv, nil), node: config.Node{Access: access}}
-	if r, err := fromAfar(t.Context(), l, listener.Addr().String(), map[string]bool{}); r != findings.Open {
+	if r, err := fromAfar(t.Context(), l, listener.Addr().String(), new(sync.Map)); r != findings.Open {
 		t.Errorf("%q, %v", r, err)
 	}
 }

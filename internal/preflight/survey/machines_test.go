@@ -10,7 +10,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"migrator/internal/config"
@@ -115,7 +117,7 @@ func TestAConnectionIsOpenRefusedOrFailed(t *testing.T) {
 	}
 	for to, want := range map[string]findings.Reached{open.Addr().String(): findings.Open, closed.Addr().String(): findings.Refused} {
 		for with, machine := range machines {
-			if r, err := fromAfar(t.Context(), looker{machine: machine}, to, map[string]bool{}); err != nil || r != want {
+			if r, err := fromAfar(t.Context(), looker{machine: machine}, to, new(sync.Map)); err != nil || r != want {
 				t.Errorf("with %s %s is %q (%v), want %q", with, to, r, err, want)
 			}
 		}
@@ -125,7 +127,8 @@ func TestAConnectionIsOpenRefusedOrFailed(t *testing.T) {
 // Most hosts have neither nc nor python3, and all were said to be unable to try.
 func TestBashTellsWhyAConnectionFails(t *testing.T) {
 	l := looker{machine: onlyBash(t)}
-	if r, err := fromAfar(t.Context(), l, "no-such-host.invalid:9093", map[string]bool{}); err != nil || !strings.HasPrefix(string(r), "failed: ") || !strings.Contains(string(r), "no-such-host.invalid") {
+	r, err := fromAfar(t.Context(), l, "no-such-host.invalid:9093", new(sync.Map))
+	if err != nil || !strings.HasPrefix(string(r), "failed: ") || !strings.Contains(string(r), "no-such-host.invalid") {
 		t.Errorf("a name that is nobody's: %q, %v", r, err)
 	}
 	for _, text := range []string{"h: line 1: /dev/tcp/h/1: No such file or directory", "BusyBox v1.30 multi-call binary.\nUsage: timeout [-t SECS]"} {
@@ -154,9 +157,10 @@ func onlyBash(t *testing.T) remote.Node {
 // A node that ssh did not reach was said to lack nc and python3.
 func TestANodeThatIsNotReachedLacksNoTool(t *testing.T) {
 	machine := remote.NewSSH(config.Access{Kind: "ssh", Host: "127.0.0.1", SSH: config.SSH{Port: 1, User: "kafka", KeyFile: filepath.Join(t.TempDir(), "absent")}})
-	missingTools := map[string]bool{}
+	var missingTools sync.Map
 	var notStarted *remote.NotStartedError
-	if _, err := fromAfar(t.Context(), looker{machine: machine}, "127.0.0.1:9093", missingTools); !errors.As(err, &notStarted) || len(missingTools) > 0 || !strings.Contains(err.Error(), "ssh kafka@127.0.0.1:1") {
+	_, err := fromAfar(t.Context(), looker{machine: machine}, "127.0.0.1:9093", &missingTools)
+	if _, lacks := missingTools.Load("nc"); !errors.As(err, &notStarted) || lacks || !strings.Contains(err.Error(), "ssh kafka@127.0.0.1:1") {
 		t.Errorf("error %v, want why ssh does not reach it", err)
 	}
 }
@@ -194,4 +198,14 @@ func TestOfAMachineOutOfReachNothingMoreIsAsked(t *testing.T) {
 			t.Errorf("%s was asked for all the same:\n%s", tool, asked)
 		}
 	}
+}
+
+func TestMapAtOnce_TakesOneRoundForEachFullGroup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		begun := time.Now()
+		got := mapAtOnce(t.Context(), []int{1, 2, 3, 4, 5}, 2, func(n int) int { time.Sleep(time.Second); return -n })
+		if !slices.Equal(got, []int{-1, -2, -3, -4, -5}) || time.Since(begun) != 3*time.Second {
+			t.Errorf("%v after %s", got, time.Since(begun))
+		}
+	})
 }

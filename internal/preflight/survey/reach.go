@@ -9,8 +9,10 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
+	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
@@ -25,6 +27,9 @@ import (
 // shows as this time.
 const connectLimit = 3 * time.Second
 
+// connectionsAtOnce are tried from one node. A controller needs one to every broker, and sshd allows ten sessions.
+const connectionsAtOnce = 8
+
 // reach tries connections from the node: this process does it where the node
 // is this machine, else a tool that the node has.
 func reach(ctx context.Context, n config.Node, seen findings.Machine, list []findings.Connection) []findings.Reach {
@@ -32,9 +37,8 @@ func reach(ctx context.Context, n config.Node, seen findings.Machine, list []fin
 	if failed == nil && seen.OutOfReach() {
 		failed = errors.New(seen.Way.Cause())
 	}
-	var out []findings.Reach
-	lacks := map[string]bool{} // tools that the node lacks are not tried for each connection
-	for _, c := range list {
+	var lacks sync.Map // tools that the node lacks are not tried for each connection
+	return mapAtOnce(ctx, list, connectionsAtOnce, func(c findings.Connection) findings.Reach {
 		result := fact(ctx, "a connection from "+n.Name(), func(ctx context.Context) (findings.Reached, error) {
 			if n.Access.IsLocal() {
 				return dial(ctx, c.To)
@@ -42,10 +46,23 @@ func reach(ctx context.Context, n config.Node, seen findings.Machine, list []fin
 			if failed != nil {
 				return "", failed
 			}
-			return fromAfar(ctx, looker{machine: machine, node: n}, c.To, lacks)
+			return fromAfar(ctx, looker{machine: machine, node: n}, c.To, &lacks)
 		})
-		out = append(out, findings.Reach{Connection: c, Result: result})
+		return findings.Reach{Connection: c, Result: result}
+	})
+}
+
+// mapAtOnce calls f for up to limit items at a time, and keeps their order.
+func mapAtOnce[T, R any](ctx context.Context, list []T, limit int, f func(T) R) []R {
+	out, turns := make([]R, len(list)), make(chan struct{}, limit)
+	var wg sync.WaitGroup
+	for i, item := range list {
+		wg.Go(func() {
+			defer panics.Contain(ctx)
+			inTurn(turns, func() { out[i] = f(item) })
+		})
 	}
+	wg.Wait()
 	return out
 }
 
@@ -78,7 +95,7 @@ func opener(host, port string) []string {
 // timedOut is how timeout(1) exits when the time is up.
 const timedOut = 124
 
-func fromAfar(ctx context.Context, l looker, to string, lacks map[string]bool) (findings.Reached, error) {
+func fromAfar(ctx context.Context, l looker, to string, lacks *sync.Map) (findings.Reached, error) {
 	host, port, err := net.SplitHostPort(to)
 	if err != nil {
 		return "", err
@@ -92,7 +109,7 @@ func fromAfar(ctx context.Context, l looker, to string, lacks map[string]bool) (
 	for len(tries) > 0 {
 		tool, argv := tries[0].tool, tries[0].argv
 		tries = tries[1:]
-		if lacks[tool] {
+		if _, lacking := lacks.Load(tool); lacking {
 			missing = append(missing, tool)
 			continue
 		}
@@ -112,7 +129,8 @@ func fromAfar(ctx context.Context, l looker, to string, lacks map[string]bool) (
 			tries = append(tries, try{"nc", []string{"nc", "-w", "3", host, port, "-e", "true"}})
 			missing = append(missing, "nc -z")
 		case err != nil || r.Exit == 127 || tool == "bash" && withoutNet(text):
-			missing, lacks[tool] = append(missing, tool), true
+			missing = append(missing, tool)
+			lacks.Store(tool, true)
 		case r.Exit == 0:
 			return findings.Open, nil
 		case r.Exit == 1 && strings.Contains(strings.ToLower(text), "refused"):
@@ -138,12 +156,12 @@ func withoutNet(text string) bool {
 // whose host has its address.
 func clientsOf(ctx context.Context, m config.Migration, list []findings.ZKClient) []findings.ZKClient {
 	hosts := map[netip.Addr][]string{}
-	for _, n := range m.Nodes {
-		addrs, err := net.DefaultResolver.LookupHost(ctx, n.Host)
-		if err != nil {
-			continue
-		}
-		for _, text := range addrs {
+	resolved := mapAtOnce(ctx, m.Nodes, machinesAtOnce, func(n config.Node) []string {
+		addrs, _ := net.DefaultResolver.LookupHost(ctx, n.Host) // a client at an unknown address is reported as foreign
+		return addrs
+	})
+	for i, n := range m.Nodes {
+		for _, text := range resolved[i] {
 			if a, err := netip.ParseAddr(text); err == nil {
 				hosts[a.Unmap()] = append(hosts[a.Unmap()], n.Name())
 			}

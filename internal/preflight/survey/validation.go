@@ -21,7 +21,7 @@ import (
 
 // maxConcurrentValidations limits how many hosts validate at once. Each host validates one file at
 // a time, because a validation uses a CPU for one or two seconds.
-const maxConcurrentValidations = 16
+const maxConcurrentValidations = machinesAtOnce
 
 // readings uses Kafka to validate the nodes' current and planned properties files before any node
 // is stopped.
