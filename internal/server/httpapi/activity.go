@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"migrator/internal/datadir/schema"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/timeline"
 	"migrator/web"
@@ -20,6 +21,13 @@ const (
 type activityCache struct {
 	mu sync.Mutex
 	of map[string]activity
+	// timelines are shared, so their readers must not change them.
+	timelines map[string]cachedTimeline
+}
+
+type cachedTimeline struct {
+	seq    uint64
+	events []timeline.Event
 }
 
 type activity struct {
@@ -39,7 +47,7 @@ func (s *Server) recentActivity(shown *status.Status) web.Recent {
 	if ok && (known.seq == shown.Seq || begun.Before(known.notBefore)) {
 		return known.recent
 	}
-	if all, err := s.loadTimeline(shown.Name); err != nil {
+	if all, err := s.loadTimeline(shown); err != nil {
 		s.opts.Log.Error("read the recent activity", "cluster", shown.Name, "error", err.Error())
 	} else {
 		rows := timeline.Rows(all)
@@ -50,4 +58,28 @@ func (s *Server) recentActivity(shown *status.Status) web.Recent {
 	defer c.mu.Unlock()
 	c.of[shown.Name] = known
 	return known.recent
+}
+
+// loadTimeline converts a migration's journal into events. Open pages ask for them every few seconds.
+func (s *Server) loadTimeline(st *status.Status) ([]timeline.Event, error) {
+	c := &s.activity
+	c.mu.Lock()
+	known, ok := c.timelines[st.Name]
+	c.mu.Unlock()
+	if ok && known.seq == st.Seq {
+		return known.events, nil
+	}
+	entries, err := s.service.Journal(st.Name, 0)
+	if err != nil {
+		return nil, err
+	}
+	events, err := schema.Events(entries)
+	if err != nil {
+		return nil, err
+	}
+	known = cachedTimeline{st.Seq, timeline.List(events)}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.timelines[st.Name] = known
+	return known.events, nil
 }

@@ -169,7 +169,7 @@ func New(s Service, o Options) (*Server, error) {
 	page.SetPrefix(public.prefix)
 	srv := &Server{service: s, opts: o, local: local, public: public, page: page, sessions: newSessions(o, public), prints: responseCache{of: map[cachedEdition]*cachedResponse{}}, started: o.Now(), stop: make(chan struct{})}
 	srv.door.Store(door)
-	srv.activity.of = map[string]activity{}
+	srv.activity.of, srv.activity.timelines = map[string]activity{}, map[string]cachedTimeline{}
 	srv.echo = srv.routes()
 	return srv, nil
 }

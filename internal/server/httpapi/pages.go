@@ -11,10 +11,8 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"migrator/internal/base/sanitize"
-	"migrator/internal/datadir/schema"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
-	"migrator/internal/history/timeline"
 	"migrator/internal/kafka/cluster"
 	"migrator/web"
 )
@@ -119,7 +117,7 @@ func (s *Server) nodesView(c echo.Context, m Machine, n *web.Notice) (string, fr
 
 func (s *Server) journalView(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	st := m.Status()
-	events, err := s.loadTimeline(st.Name)
+	events, err := s.loadTimeline(&st)
 	return "journal-page", new(web.NewJournalPage(st, events, c.QueryParam("show"), pageNumber(c), n, s.opts.Now())), err
 }
 
@@ -129,7 +127,7 @@ func (s *Server) nodeView(c echo.Context, m Machine, n *web.Notice) (string, fra
 	if err != nil {
 		return "", nil, usage("id=%q is not a node ID", c.FormValue("id"))
 	}
-	events, err := s.loadTimeline(st.Name)
+	events, err := s.loadTimeline(&st)
 	if err != nil {
 		return "", nil, err
 	}
@@ -179,16 +177,6 @@ func (s *Server) nodePlanView(c echo.Context, m Machine, n *web.Notice) (string,
 	p, why := s.preview(c, m, command)
 	page := web.NewNodePlanPage(m.Status(), command.Kind, c.FormValue("node"), p, why, n, s.opts.Now())
 	return "plan-page", &page, nil
-}
-
-// loadTimeline converts a migration's journal into timeline events.
-func (s *Server) loadTimeline(name string) ([]timeline.Event, error) {
-	entries, err := s.service.Journal(name, 0)
-	if err != nil {
-		return nil, err
-	}
-	events, err := schema.Events(entries)
-	return timeline.List(events), err
 }
 
 // pageNumber returns the page parameter. It defaults to 1, so that a mistyped URL still works.

@@ -23,7 +23,7 @@ func (s *Server) timeline(c echo.Context, m Machine, _ *web.Notice) (string, fra
 		return "", nil, usage("%v", err)
 	}
 	st := m.Status()
-	events, err := s.loadTimeline(st.Name)
+	events, err := s.loadTimeline(&st)
 	if err != nil { // the charts do not depend on the journal, and the status reports its failure
 		s.opts.Log.Debug("read the events of the timeline", "cluster", st.Name, "error", err.Error())
 	}
