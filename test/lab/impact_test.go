@@ -76,7 +76,8 @@ type impactTrial struct {
 func newImpactTrial(t *testing.T, shape impactShape, report func(string, float64)) *impactTrial {
 	c := startCluster(t, lab.Options{ExtraBroker: []string{"log.index.size.max.bytes=65536"}})
 	client, err := kgo.NewClient(kgo.SeedBrokers(c.Bootstrap()...), kgo.MetadataMinAge(100*time.Millisecond))
-	r := &impactTrial{shape, t, c, connectZooKeeper(t, c), client, delayproxy.Start(t, c.ZooKeeperConnect(), shape.delay), map[string]map[int32]kgo.Offset{}, report}
+	r := &impactTrial{shape, t, c, connectZooKeeper(t, c), client,
+		delayproxy.Start(t, c.ZooKeeperConnect(), shape.delay), map[string]map[int32]kgo.Offset{}, report}
 	r.check(err)
 	t.Cleanup(client.Close)
 	create := kmsg.CreateTopicsRequest{TimeoutMillis: 60_000}

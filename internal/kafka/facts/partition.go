@@ -18,8 +18,9 @@ func (p Partition) OutOfSync() []int32 {
 	if len(p.ISR) >= len(p.Replicas) {
 		return nil
 	}
-	adding := p.Move.Get().Adding
-	return slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return slices.Contains(p.ISR, id) || slices.Contains(adding, id) })
+	return slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool {
+		return slices.Contains(p.ISR, id) || slices.Contains(p.Move.Get().Adding, id)
+	})
 }
 
 // UnderReplicated reports whether any replica is out of sync.

@@ -68,7 +68,8 @@ func TestBrokerRegistrations(t *testing.T) {
 
 func TestPartitions(t *testing.T) {
 	base := []rec{topic("orders", 1), partition(1, 0, 2, 5, []int32{2, 3}, []int32{3, 2})}
-	want := Partition{Replicas: []int32{2, 3}, ISR: []int32{3, 2}, Move: &Move{[]int32{7}, []int32{}}, Leader: 2, HasLeader: true, LeaderEpoch: 5}
+	want := Partition{Replicas: []int32{2, 3}, ISR: []int32{3, 2}, Move: &Move{[]int32{7}, []int32{}},
+		Leader: 2, HasLeader: true, LeaderEpoch: 5}
 	with := func(change func(*Partition)) map[string]Topic {
 		p := want
 		change(&p)
@@ -87,7 +88,8 @@ func TestPartitions(t *testing.T) {
 		{"the same leader named again raises both epochs too", []rec{changePartition(1, 0, leader(2))}, with(func(p *Partition) { p.LeaderEpoch, p.PartitionEpoch = 6, 1 })},
 		{"without a leader it says so", []rec{changePartition(1, 0, leader(-1))}, with(func(p *Partition) { p.Leader, p.HasLeader, p.LeaderEpoch, p.PartitionEpoch = 0, false, 6, 1 })},
 		{"a null array means no change", []rec{changePartition(1, 0, tagged{0, []byte{0}})}, with(func(p *Partition) { p.PartitionEpoch = 1 })},
-		{"an empty array empties it", []rec{changePartition(1, 0, tagged{4, int32s(nil)})}, with(func(p *Partition) { p.Move, p.PartitionEpoch = nil, 1 })},
+		{"an empty array empties it", []rec{changePartition(1, 0, tagged{4, int32s(nil)})},
+			with(func(p *Partition) { p.Move, p.PartitionEpoch = nil, 1 })},
 		{"tags of newer features are passed over", []rec{changePartition(1, 0, isr(2), tagged{6, int32s(nil, 3)})}, with(func(p *Partition) { p.ISR, p.PartitionEpoch = []int32{2}, 1 })},
 		{"a removed topic is gone", []rec{removeTopic(1)}, map[string]Topic{}},
 	}

@@ -37,8 +37,10 @@ func TestRaiseEpochs_ChangesNothingButTheEpochs(t *testing.T) {
 	}
 	dirs := slices.Repeat([][16]byte{id(50)}, 3)
 	want := map[[16]byte]map[int32]*partitionRecord{id(1): {
-		0: {Partition{Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2}, Move: &Move{[]int32{7}, []int32{}}, Leader: 2, HasLeader: true, LeaderEpoch: 1_000_005, PartitionEpoch: 1001}, 1, dirs, []int32{3}, []int32{1}},
-		1: {Partition{Replicas: []int32{2}, ISR: []int32{2}, Move: &Move{[]int32{7}, []int32{}}, LeaderEpoch: 1_000_009, PartitionEpoch: 1000}, 0, dirs[:1], nil, nil},
+		0: {Partition{Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2}, Move: &Move{[]int32{7}, []int32{}},
+			Leader: 2, HasLeader: true, LeaderEpoch: 1_000_005, PartitionEpoch: 1001}, 1, dirs, []int32{3}, []int32{1}},
+		1: {Partition{Replicas: []int32{2}, ISR: []int32{2}, Move: &Move{[]int32{7}, []int32{}},
+			LeaderEpoch: 1_000_009, PartitionEpoch: 1000}, 0, dirs[:1], nil, nil},
 	}}
 	if diff := cmp.Diff(want, table.topics, cmp.AllowUnexported(partitionRecord{})); diff != "" || table.nextProducerID != 1_000_003_000 {
 		t.Errorf("next producer ID %d; partitions (-want +got):\n%s", table.nextProducerID, diff)
