@@ -12,8 +12,11 @@ const AllKRaft = "all-brokers-kraft"
 var allKRaftGate = availability(AllKRaft, "MIG161", "Every broker is running in KRaft mode.",
 	"Not every broker is running in KRaft mode.", judgeAllKRaft)
 
+const finalizedTooEarly = "The plan finalize would cut off every broker that is registered as a ZooKeeper broker. " +
+	"Before Kafka 3.9.3, that is permanent (KAFKA-20960). From 3.9.3 on, the finalization does not complete."
+
 func judgeAllKRaft(l *look) {
-	l.todo = advice{"A broker that still depends on ZooKeeper is cut off when the migration is finalized, and Kafka does not check this (KAFKA-20960).",
+	l.todo = advice{finalizedTooEarly,
 		"Restart it in KRaft mode. If it is permanently lost, unregister it first."}
 	lg, okLog := use(l, "metadata log", l.v.Snapshot.Log)
 	for _, n := range l.brokers() {

@@ -102,7 +102,7 @@ var lostUnregisteredGate = safety(LostUnregistered, "MIG177", "No lost broker is
 	"A lost broker is still registered.", judgeLostUnregistered)
 
 func judgeLostUnregistered(l *look) {
-	l.todo = advice{"Finalizing permanently cuts off any broker that is registered as a ZooKeeper broker, and Kafka does not check this (KAFKA-20960).",
+	l.todo = advice{finalizedTooEarly,
 		"Unregister it (bin/kafka-cluster.sh unregister --id N), or bring it back and restart it in KRaft mode."}
 	lg, ok := use(l, "metadata log", l.v.Snapshot.Log)
 	if !ok {
