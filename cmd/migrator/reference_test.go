@@ -19,6 +19,7 @@ func TestReference_IsUpToDate(t *testing.T) {
 		"change-request.md": docgen.ChangeRequest(),
 		"codes.md":          docgen.Codes(),
 		"gates.md":          docgen.Gates(),
+		"headlines.md":      docgen.Headlines(),
 		"phases.md":         docgen.Phases(),
 		"quorum.md":         docgen.Quorum(),
 		"api.md":            apiPage(t),

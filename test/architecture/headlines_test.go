@@ -28,12 +28,13 @@ func missingFrom(text, message string) string {
 func TestManual_QuotesOnlyMessagesThatExist(t *testing.T) {
 	var literals strings.Builder
 	for _, f := range sources(t) {
-		if !under(f.pkg, "test") {
+		if !under(f.pkg, "test") && !declares(f.ast, "headlinesOf") { // the index must not confirm itself
 			eachString(f.ast, func(_ token.Pos, text, _ string) { literals.WriteString(strings.ToLower(text) + "\x00") })
 		}
 	}
 	foreign := regexp.MustCompile(`^(Add to |Address already in use|Cannot add SSL keystore)`) // Keycloak, the JVM and Kafka
 	pages, _ := filepath.Glob("../../docs/*.md")
+	pages = append(pages, "../../docs/reference/headlines.md")
 	for _, path := range append(pages, "../../README.md") {
 		page, err := os.ReadFile(path)
 		if err != nil {
@@ -103,4 +104,13 @@ func headlineIn(n ast.Node) ast.Expr {
 		}
 	}
 	return nil
+}
+
+func declares(file *ast.File, name string) bool {
+	for n := range ast.Preorder(file) {
+		if spec, ok := n.(*ast.ValueSpec); ok && spec.Names[0].Name == name {
+			return true
+		}
+	}
+	return false
 }

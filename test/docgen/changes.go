@@ -18,7 +18,7 @@ func Changes() string {
 		title, intro string
 	}{
 		{changes.Always, "With both procedures", ""},
-		{changes.Tuned, "Only with `procedure: tuned`", "`tuned` is the default if the [key](../migration.md#choose-a-procedure) is missing."},
+		{changes.Tuned, "Only with `procedure: tuned`", "`tuned` is the default if the [key](../reference/procedure.md#tuned-or-documented) is missing."},
 		{changes.Repair, "Repairs", "With `tuned`, these are automatic. With `documented`, the status offers each kind when it is first needed, and `migrator migration repair` approves it."},
 		{changes.Revert, "In a revert", ""},
 		{changes.OnRequest, "On request", "A migration does not need these."},
@@ -54,7 +54,7 @@ func beyondGuide(scope changes.Scope) string {
 // ChangeRequest returns the text for a change request.
 func ChangeRequest() string {
 	p := newPage("Text for a change request", "This text assumes Kafka 3.9 and the default soak and drills. "+
-		"Adjust it for an [upgrade](../journey.md) or for [adaptive batches](../brokers.md#speed-up-rolling-restarts), and keep the sentences for your [procedure](../migration.md#choose-a-procedure). "+
+		"Adjust it for an [upgrade](../journey.md) or for [adaptive batches](../brokers.md#speed-up-rolling-restarts), and keep the sentences for your [procedure](../reference/procedure.md#tuned-or-documented). "+
 		"[What migrator changes](changes.md) has the details.")
 	p.paragraph("Fill in this cluster's figures from `migrator preflight`. They are [estimates](../performance.md#time-without-a-controller), so allow for a factor of 1.5.")
 	p.table([]string{"Figure", "Finding", "If the finding is not reported"}, [][]string{

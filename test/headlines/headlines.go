@@ -10,7 +10,7 @@ import (
 	"sync"
 )
 
-var files = []string{"docs/troubleshooting.md", "docs/reference/gates.md", "test/headlines/normal.txt"}
+var files = []string{"docs/reference/headlines.md", "docs/troubleshooting.md", "docs/reference/gates.md", "test/headlines/normal.txt"}
 
 // Page is the text of the files that list headlines.
 var Page = sync.OnceValue(func() string {

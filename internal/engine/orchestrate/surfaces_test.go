@@ -165,7 +165,7 @@ func contradictions(s status.Status) (out []string) {
 	}
 	for _, p := range s.Faults() {
 		rule(p.Recovering && (p.Command != nil || !needsNoAction(p.Action)), "a recovering problem asks for something")
-		rule(!headlines.Documented(p.Headline), "docs/troubleshooting.md lacks "+p.Headline)
+		rule(!headlines.Documented(p.Headline), "the index of headlines lacks "+p.Headline)
 		advice = append(advice, p.Cause, p.Action)
 		for _, n := range s.Nodes {
 			rule(p.ID == status.NodeDown && p.Severity == status.SeverityNone && slices.Contains(p.Nodes, n.ID) && n.Idle, "a node that migrator restarts is reported as failed")
@@ -174,7 +174,7 @@ func contradictions(s status.Status) (out []string) {
 		outage = outage || slices.Contains(p.Gates, gates.DualWrite) && slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == gates.DualWrite && g.Verdict == "fail" })
 		rule(outage && !p.Recovering && s.Revert.Availability == status.RevertAvailable, "a revert is offered although it would fail")
 	}
-	rule(!headlines.Documented(s.Story.Headline), "docs/troubleshooting.md lacks "+s.Story.Headline)
+	rule(!headlines.Documented(s.Story.Headline), "the index of headlines lacks "+s.Story.Headline)
 	rule(s.Story.Back != (s.Revert.Availability == status.RevertInProgress), "only one of banner and revert is in progress")
 	rule(s.Revert.Note == "" && (s.Revert.Discouraged() || s.Revert.Availability == status.RevertUnavailable), "the revert has no reason")
 	for _, g := range s.Gates {

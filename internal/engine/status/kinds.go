@@ -59,17 +59,18 @@ const (
 )
 
 const (
-	outagesSection  = "troubleshooting.md#outages-and-warnings"
-	brokenSection   = "status.md#the-migration-is-broken"
-	blocksSection   = "troubleshooting.md#blocked-steps"
-	alarmsSection   = "troubleshooting.md#safety-alarms"
-	isrSection      = "troubleshooting.md#under-replicated-partitions-a-broker-does-not-rejoin-the-isr"
-	impairedSection = "troubleshooting.md#a-running-broker-lacks-metadata-logins-or-a-controller"
-	downSection     = "troubleshooting.md#a-node-is-down"
-	differSection   = "troubleshooting.md#zookeeper-and-the-kraft-metadata-log-differ"
-	canarySection   = "troubleshooting.md#producers-cannot-write"
-	soakSection     = "migration.md#soak-and-drills"
-	standbySection  = "standby.md#when-no-service-can-act"
+	generalSection   = "status.md#problems"
+	zooKeeperSection = "troubleshooting.md#zookeeper-is-unreachable"
+	brokenSection    = "status.md#the-migration-is-broken"
+	blocksSection    = "troubleshooting.md#a-step-is-blocked"
+	alarmsSection    = "troubleshooting.md#safety-alarms"
+	isrSection       = "troubleshooting.md#under-replicated-partitions-a-broker-does-not-rejoin-the-isr"
+	impairedSection  = "troubleshooting.md#a-running-broker-lacks-metadata-logins-or-a-controller"
+	downSection      = "troubleshooting.md#a-node-is-down"
+	differSection    = "troubleshooting.md#zookeeper-and-the-kraft-metadata-log-differ"
+	canarySection    = "troubleshooting.md#producers-cannot-write"
+	soakSection      = "reference/procedure.md#soak-and-drills"
+	standbySection   = "standby.md#when-no-service-can-act"
 
 	quorumOutage = "a controller quorum outage"
 )
@@ -88,13 +89,13 @@ var kinds = []kind{
 		find: findUnmanaged, delay: unmanagedAfter, describe: describeUnmanaged},
 	{id: SafetyAlarm, severity: SeverityCritical, title: "a broker without controllers", manual: alarmsSection, harm: gates.DataLoss,
 		find: findOrphanedBrokers, describe: describeOrphanedBrokers},
-	{id: "half-reverted", check: halfReverted},
+	{id: "half-reverted", manual: "adopt.md#revert-instead", check: halfReverted},
 	{id: SectionInterrupted, severity: SeverityCritical, title: "a delayed controller handover", manual: "revert.md",
 		harm: gates.NoController, traits: quotesLog, find: findInterruptedHandover, describe: describeInterruptedHandover},
 	{id: QuorumUnavailable, severity: SeverityCritical, title: quorumOutage, manual: "quorum.md#check-the-quorum",
 		traits: quotesLog | forbidsStops, revert: obstacle{RevertOnHold, "restore the controller quorum first", true},
 		find: findQuorumOutage, delay: raiseAfter, early: lostMajority, describe: describeQuorumOutage},
-	{id: ZooKeeperUnavailable, severity: SeverityCritical, title: "a ZooKeeper outage",
+	{id: ZooKeeperUnavailable, severity: SeverityCritical, title: "a ZooKeeper outage", manual: zooKeeperSection,
 		traits: forbidsStops | outlivesStep, revert: obstacle{availability: RevertOnHold, note: "restore ZooKeeper first"},
 		find: findZooKeeperOutage, delay: raiseAfter, early: silentZooKeeper, describe: describeZooKeeperOutage},
 	{id: StatefulSetChanged, severity: SeverityCritical, title: "a changed StatefulSet",
@@ -122,6 +123,7 @@ var kinds = []kind{
 		traits: quotesLog | forbidsStops, follows: []relation{clientHarm, from(BrokersUnavailable)},
 		find: findCanaryStartFailure, delay: raiseAfter, describe: describeCanaryStartFailure},
 	{id: DualWriteStopped, severity: SeverityCritical, title: "a stop of dual write", traits: quotesLog | outlivesStep,
+		manual:  "troubleshooting.md#dual-write-has-stopped",
 		follows: []relation{from(QuorumUnavailable, ZooKeeperUnavailable)}, revert: missingChanges,
 		find: findDualWriteStall, delay: raiseAfter, describe: describeDualWriteStall},
 	{id: MetadataDiverged, severity: SeverityCritical, title: "diverged metadata", manual: differSection, traits: outlivesStep,
@@ -133,7 +135,7 @@ var kinds = []kind{
 	{id: "voters-missing", manual: "quorum-recover.md", check: missingVoters},
 	{id: NodeDown, severity: SeverityWarning, title: "a node failure", manual: downSection, traits: quotesLog | forbidsStops,
 		follows: []relation{sameNodes}, find: findDownNodes, delay: raiseAfter, early: failedNodes, describe: describeDownNodes},
-	{id: RepairOffered, severity: SeverityWarning, title: "a fault that needed a repair", manual: "migration.md#choose-a-procedure",
+	{id: RepairOffered, severity: SeverityWarning, title: "a fault that needed a repair", manual: "reference/procedure.md#tuned-or-documented",
 		find: findRepairOffers, delay: raiseAfter, early: repairOffers, describe: describeRepairOffers},
 	{id: ApplicationStopped, severity: SeverityWarning, title: "a stopped application", manual: "applications.md#respond-to-a-warning",
 		traits: allowsRevert, find: findStoppedApplications, describe: describeStoppedApplications},
@@ -160,12 +162,12 @@ var kinds = []kind{
 		find:   findUnobserved, early: overdueUnknowns, describe: describeUnobserved},
 	{id: StepSlow, severity: SeverityWarning, title: "a slow step", manual: "troubleshooting.md#broker-2-has-not-registered-yet",
 		traits: quotesLog, follows: []relation{anyProblem}, find: findSlowStep, early: slowRestart, describe: describeSlowStep},
-	{id: ZooKeeperDown, severity: SeverityWarning, title: "stopped ZooKeeper servers",
+	{id: ZooKeeperDown, severity: SeverityWarning, title: "stopped ZooKeeper servers", manual: "decommission.md",
 		find: findStoppedZooKeeper, delay: raiseAfter, describe: describeStoppedZooKeeper},
 	{id: MirrorBehind, severity: SeverityWarning, title: "a lagging mirror", manual: "standby.md",
 		find: findMirrorBehind, describe: describeMirrorBehind},
 	{id: ServiceDown, severity: SeverityWarning, manual: standbySection, check: none}, // only a process without facts reports it
-	{id: zooKeeperDegraded, follows: []relation{from(ZooKeeperUnavailable), sameGate}, check: degradedZooKeeper},
+	{id: zooKeeperDegraded, manual: zooKeeperSection, follows: []relation{from(ZooKeeperUnavailable), sameGate}, check: degradedZooKeeper},
 	{id: notConfirmed, follows: []relation{sameNodes, whileWaiting}, check: unconfirmed},
 	{id: diskEmpty, manual: "brokers.md#replace-a-disk", traits: forbidsStops, check: emptiedBroker},
 	{id: StepBlocked, manual: blocksSection, follows: []relation{failedNode}, check: blockedStep}, // any of the others may be its cause

@@ -108,7 +108,7 @@ func (p Problem) completed(in *Input) Problem {
 		return r
 	})
 	p.Action, p.Since = joinActions(p.remedies), cmp.Or(p.Since, failingSince(in, p.Gates))
-	p.Manual = cmp.Or(p.Manual, p.kind.manual, gateSection(string(p.ID)), outagesSection)
+	p.Manual = cmp.Or(p.Manual, p.kind.manual, gateSection(string(p.ID)), generalSection)
 	p.revert, p.traits = cmp.Or(p.revert, p.kind.revert), p.traits|p.kind.traits
 	p.ownHarm = max(p.harm, p.kind.harm)
 	p.harm = p.ownHarm

@@ -79,7 +79,7 @@ var table = []Change{{
 	What: "A broker's dynamic `max.connections`, `max.connections.per.ip` and `max.connections.per.ip.overrides` disconnect its clients. " +
 		"With one listener, that listener's own `max.connections` is set too.",
 	When: "For the seconds of a stop in `hybrid`, if the broker may have producers with `acks=1`",
-	Why:  "It would [acknowledge records that its successor never gets](../performance.md#producers-with-acks1).",
+	Why:  "It would [acknowledge records that its successor never gets](../reference/procedure.md#producers-with-acks1).",
 	Undo: "The service restores the previous values before the start. Without a service, run `migrator node remove-limit`.",
 }, {
 	ID: SuspendedRebalancing, Scope: Tuned, Temporary: true, Name: "suspended leader rebalancing on the controllers", Key: configgen.RebalanceIntervalKey,
@@ -92,7 +92,7 @@ var table = []Change{{
 }, {
 	ID: Placeholder, Scope: Tuned, Temporary: true, Name: "the placeholder topic " + cluster.HoldTopic, Actions: actions{plan.HoldTakeover},
 	What: "The znode `" + cluster.HoldZnode + "`, a topic on a broker that does not exist",
-	When: "During the rolling restart of `load`", Why: "Kafka [takes over](../migration.md#the-takeover) only when all ISRs are full.",
+	When: "During the rolling restart of `load`", Why: "Kafka [takes over](../reference/procedure.md#the-takeover) only when all ISRs are full.",
 	Undo: "The step `copy`, or a revert. A paused or blocked status shows the command.",
 }, {
 	ID: PlaceholderElection, Scope: Tuned, Name: "the deletion of an election request that names the placeholder",
@@ -175,7 +175,7 @@ var table = []Change{{
 }, {
 	ID: "helm-history", Scope: OnRequest, Name: "the history of a Helm release",
 	What: "The older revisions of the brokers' Helm release are moved to the Secrets `migrator-RELEASE-revision-N`.",
-	When: "[`node-release`](../kubernetes.md#return-the-statefulset-to-the-chart) after `finalize`", Why: "A rollback to them would take every partition offline.", Undo: "[Restore a revision](../kubernetes.md#restore-an-archived-revision), or delete these Secrets.",
+	When: "[`node-release`](../kubernetes.md#return-the-statefulset-to-the-chart) after `finalize`", Why: "A rollback to them would take every partition offline.", Undo: "[Restore a revision](../reference/deployments.md#restore-an-archived-revision), or delete these Secrets.",
 }, {
 	ID: "quorum-plans", Scope: OnRequest, Name: "the controllers' metadata logs and voter lists",
 	What: "Metadata logs are copied or moved aside, voter lists are edited, and nodes restart.",

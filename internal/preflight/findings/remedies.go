@@ -127,7 +127,7 @@ func remedies(migration string) map[string]string {
 		"MIG325": "Enable SASL or TLS on the listeners, and make the principals of all nodes super users on the controllers and the brokers.",
 		"MIG467": "If the migration was started by hand, restart no further node, and approve the service's plan adopt, which corrects these nodes (docs/adopt.md). Otherwise, follow " +
 			cmdline.For(migration, "migrator status").Code() + ". If it reports no problem, correct the controllers' files " +
-			"(docs/brokers.md#change-a-config). They need the brokers' effective values, and the two configs in docs/brokers.md#elections-during-dual-write.",
+			"(docs/brokers.md#change-a-config). They need the brokers' effective values, and the two configs in docs/reference/procedure.md#elections-during-dual-write.",
 		"MIG468": "Remove User:ANONYMOUS from the controllers' super.users, and use SASL or TLS on the controller listener. If the controllers already run with PLAINTEXT, run " + cmdline.For(migration, "migrator revert --to initial").Code() + " first.",
 		"MIG469": "You can continue. For production, run " + cmdline.For(migration, "migrator revert --to initial").Code() + ", and migrate with three controllers.",
 		"MIG471": "List three or five controllers. For a test cluster, you can override this finding.",

@@ -14,7 +14,7 @@ import (
 var update = flag.Bool("update", false, "rewrite the manual's ACLs and sudo rules")
 
 func TestManual_ListsThePrivileges(t *testing.T) {
-	checkPart(t, "security.md", `(?s)### Kafka ACLs\n.*?\n((?:\|[^\n]*\n)+)`, aclTable())
+	checkPart(t, "reference/access.md", `(?s)### Kafka ACLs\n.*?\n((?:\|[^\n]*\n)+)`, aclTable())
 	checkPart(t, "nodes.md", "(?s)### Restrict sudo\n.*?```text\n(.*?)```", Sudoers)
 }
 
