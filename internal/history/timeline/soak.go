@@ -9,10 +9,11 @@ import (
 
 // soak is what the history has said about the soak, whose entries repeat its whole state.
 type soak struct {
-	required time.Duration
-	started  bool
-	paused   bool
-	heldAt   time.Time // since when the clock has stood without an event that says so
+	required     time.Duration
+	started      bool
+	paused       bool
+	resetBecause string    // until the clock counts again
+	heldAt       time.Time // since when the clock has stood without an event that says so
 }
 
 // briefHold is a wait for the first passing polls, which is not worth an event.
@@ -29,8 +30,11 @@ func (t *builder) addSoak(e record.Event) {
 		t.addEvent(e, Done, "", "completed a soak of %s", humanize.Span(s.Required))
 	case s.HasLeader && t.soak.required != 0 && s.Required != t.soak.required:
 		t.addEvent(e, Said, "", "the required soak time changed to %s", humanize.Span(s.Required))
-	case s.RestartedBecause != "":
-		t.addEvent(e, Said, s.ResetBy.String(), "the soak was reset")
+	case s.RestartedBecause != "": // every later entry repeats the cause, such as the one after a drill
+		if s.Elapsed == 0 && s.RestartedBecause != t.soak.resetBecause {
+			t.addEvent(e, Said, s.ResetBy.String(), "the soak was reset")
+		}
+		t.soak.resetBecause = map[bool]string{true: s.RestartedBecause}[s.Elapsed == 0]
 	case s.Elapsed == 0 && !t.soak.started:
 		t.addEvent(e, Said, "", "started a soak of %s", humanize.Span(s.Required))
 		t.soak = soak{started: true}
@@ -52,4 +56,7 @@ func (t *builder) addSoakClock(e record.Event) {
 		t.addEvent(e, Said, "", "the soak clock resumed")
 	}
 	t.soak.paused, t.soak.heldAt = paused, time.Time{}
+	if c.Elapsed > 0 {
+		t.soak.resetBecause = ""
+	}
 }

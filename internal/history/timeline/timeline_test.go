@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/traffic"
@@ -93,6 +94,18 @@ func TestList_ReportsOnlySoakTransitions(t *testing.T) {
 	want := []string{"1  started a soak of 24 h []  |", "4  the soak clock stopped []  | ZooKeeper is unreachable", "6  the soak clock resumed []  |", "7  completed a soak of 24 h [done]  |"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestList_ReportsEachResetOfTheSoakOnce(t *testing.T) {
+	soak := func(elapsed time.Duration, epoch int32) record.Event {
+		s := record.Soak{Required: time.Hour, Elapsed: elapsed, HasLeader: true, LeaderEpoch: epoch, RestartedBecause: "parity"}
+		return entryAt(0, record.KindSoak, record.Body{Soak: &s})
+	}
+	counted := entryAt(0, record.KindSoakClock, record.Body{SoakClock: &record.SoakClock{Elapsed: time.Minute}})
+	got := renderLines(soak(0, 1), soak(0, 2), soak(time.Second, 3), soak(0, 3), counted, soak(0, 3))
+	if diff := cmp.Diff([]string{"1", "4", "6"}, lists.Map(got, func(line string) string { return line[:1] })); diff != "" {
+		t.Errorf("the entries with a reset (-want +got):\n%s", diff)
 	}
 }
 
