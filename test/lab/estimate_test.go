@@ -31,6 +31,9 @@ func TestEstimate_OfASlowStartComesFromTheServerLog(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{Brokers: 1})
+	if _, err := adminOf(t, c).CreateTopic(t.Context(), 1, 1, nil, "orders"); err != nil { // the start of an empty broker does not count
+		t.Fatal(err)
+	}
 	op := newOperator(t, c, payments())
 	op.kill()
 	op.stopsAll(c.BrokerIDs())

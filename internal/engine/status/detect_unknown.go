@@ -73,11 +73,14 @@ func unknownGate(in *Input, v gates.Verdict) Problem {
 		s.Metadata.Source(): "the brokers", s.MinISR.Source(): "the brokers", s.Reassigning.Source(): "the brokers",
 		s.CanaryStats.Source(): "the topic " + in.Config.Canary.Topic,
 	}
-	targets[""] = "the service that the cause names"
 	target := cmp.Or(targets[v.Unread], "this source: "+sanitize.Line(v.Unread))
 	if len(v.Machines) > 0 {
 		target = humanize.Plural(len(v.Machines), "the host of ", "the hosts of ") + nodeList(*in, v.Machines)
 	}
+	action := "Check migrator's connection and permissions for " + target + "."
+	if v.Unread == "" && len(v.Machines) == 0 { // the cause can also be data that was read, but is invalid
+		action = "Fix what the cause names: the data itself, or migrator's access to it."
+	}
 	return Problem{Nodes: v.Machines, Gates: []string{v.Gate}, Cause: humanize.Sentences(v.Reason().Summary, canaryWrites(in)),
-		Action: "Check migrator's connection and permissions for " + target + ".", Command: gatesAct(in)}
+		Action: action, Command: gatesAct(in)}
 }

@@ -83,7 +83,8 @@ var waitsFor = map[plan.StepKind]string{
 func (s Status) durationOf(p *Plan, now time.Time) []SummaryItem {
 	total := Seconds(p.ExpectedSeconds)
 	if slices.Contains(p.Waits, plan.Roll) {
-		const unknown = "Unknown, because no restart of these brokers has been measured or found in their server logs."
+		const unknown = "Unknown, because no restart of these brokers has been measured or found in their server logs. " +
+			"To get an estimate, set roll.restart_time."
 		return []SummaryItem{statement("%s", humanize.Sentences(unknown, p.Timing))}
 	}
 	text := "About " + humanize.Span(total)

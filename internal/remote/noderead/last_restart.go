@@ -21,7 +21,7 @@ const (
 // ErrNoRestart means that the server log does not show the start of the running broker.
 var ErrNoRestart = errors.New("the server log does not have the broker's last start")
 
-// LastRestart returns how long a running broker took for its last start, and for a stop that directly preceded it.
+// LastRestart returns how long a running broker took for its last start, and for the stop before it.
 func LastRestart(ctx context.Context, host remote.Node, serverLog, logDir string) (time.Duration, error) {
 	history, ok := remote.LogHistoryOf(host)
 	lock, err := host.Stat(ctx, path.Join(logDir, ".lock")) // Kafka creates it at its start
@@ -51,6 +51,11 @@ func LastRestart(ctx context.Context, host remote.Node, serverLog, logDir string
 	return timer.took, nil
 }
 
+// unusualStart says nothing about a rolling restart: the broker recovers from a crash, or has no data yet.
+func unusualStart(line []byte) bool {
+	return bytes.Contains(line, []byte("no clean shutdown file")) || bytes.Contains(line, []byte("No logs found to be loaded"))
+}
+
 // restartTimer follows the life cycle of a broker in its server log.
 type restartTimer struct {
 	stopping, stopped time.Time
@@ -68,7 +73,9 @@ func (r *restartTimer) read(ctx context.Context, history remote.LogHistory, file
 		data = append(rest, data...)
 		end := bytes.LastIndexByte(data, '\n') + 1
 		for line := range bytes.Lines(data[:end]) {
-			if bytes.Contains(line, []byte("tart")) || bytes.Contains(line, []byte("hut")) { // Parse is too slow for every line
+			if unusualStart(line) {
+				*r = restartTimer{}
+			} else if bytes.Contains(line, []byte("tart")) || bytes.Contains(line, []byte("hut")) { // Parse is too slow for every line
 				event, _ := Parse(bytes.TrimSpace(line))
 				r.see(event)
 			}
@@ -86,8 +93,9 @@ func (r *restartTimer) see(e Event) {
 		r.stopped = e.Time
 	case Starting:
 		r.starting, r.took = e.Time, 0
-		if stoppedCleanly := !r.stopping.IsZero() && !r.stopped.Before(r.stopping); stoppedCleanly && e.Time.Sub(r.stopped) <= maxPause {
-			r.starting = r.stopping
+		if stoppedCleanly := !r.stopping.IsZero() && !r.stopped.Before(r.stopping); stoppedCleanly {
+			pause := e.Time.Sub(r.stopped)
+			r.starting = r.stopping.Add(map[bool]time.Duration{true: pause}[pause > maxPause])
 		}
 	case StartedZK, StartedKRaft:
 		if !r.starting.IsZero() {

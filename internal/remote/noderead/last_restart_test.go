@@ -21,6 +21,7 @@ func TestLastRestart_IsTimedByTheServerLog(t *testing.T) {
 	starting := func(clock string) string { return line(clock, "starting") }
 	started := func(clock string) string { return line(clock, "[KafkaServer id=1] started") }
 	start := starting("07:01:00") + started("07:02:00")
+	startThatLogs := func(text string) string { return starting("07:01:00") + line("07:01:01", text) + started("07:02:00") }
 	chatter := strings.Repeat(line("07:01:30", "[ReplicaFetcher] Starting to fetch"), 30_000) // several reads
 	inKRaftMode := line("07:01:00", "[BrokerServer id=1] Starting broker") + line("07:01:20", "[KafkaRaftServer nodeId=1] Kafka Server started")
 
@@ -31,7 +32,9 @@ func TestLastRestart_IsTimedByTheServerLog(t *testing.T) {
 		"a start":                      {[]string{"", start}, time.Minute},
 		"in KRaft mode":                {[]string{"", inKRaftMode}, 20 * time.Second},
 		"with its stop":                {[]string{"", stop("07:00:20", "07:00:50") + start}, 100 * time.Second},
-		"after maintenance":            {[]string{"", stop("06:00:20", "06:00:50") + start}, time.Minute},
+		"after maintenance":            {[]string{"", stop("06:00:20", "06:00:50") + start}, 90 * time.Second},
+		"after a crash":                {[]string{"", startThatLogs("Recovering 9 logs from /data since no clean shutdown file was found")}, 0},
+		"without data":                 {[]string{"", startThatLogs("No logs found to be loaded in /data")}, 0},
 		"after a kill during the stop": {[]string{"", line("07:00:20", "[KafkaServer id=1] shutting down") + start}, time.Minute},
 		"the last of two":              {[]string{"", starting("06:00:00") + started("06:30:00") + start}, time.Minute},
 		"rotated since":                {[]string{"", start, chatter, ""}, time.Minute},
