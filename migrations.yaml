@@ -11,7 +11,7 @@
 # - Secrets are references: {env: NAME}, {file: /path} or {command: [argv]}.
 
 # Users and roles (docs/authentication.md). Without this section, one MIGRATOR_TOKEN grants
-# full access. Without a token, the service listens only on loopback.
+# full access. Without a token, only root and the group migrator can use the service.
 # service:
 #   users: /etc/migrator/users.yaml    # - {name: ann, role: viewer | operator | approver, hash: ...}
 #   url: https://migrator.example.com  # the dashboard URL, usually behind a reverse proxy

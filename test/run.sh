@@ -1,7 +1,7 @@
 #!/bin/sh
 # The body of `make test`. Tests on real processes poll while they wait, so they cost more the
-# longer they take: the lab starts when the other packages have ended. Work without real-time
-# deadlines fills the idle time. Everything shares one build; variants are in the nightly suites.
+# longer they take: the lab starts when the other packages have ended. The simulations have no
+# real-time deadlines, and fill its idle time. Everything shares one build.
 # shellcheck disable=SC2086 # lists of words
 set -eu
 go=${GO:-go}
@@ -16,7 +16,7 @@ run="$uncollected $go test -count=1 -vet=off -timeout 60m -exec $work/exec"
 slowest='./test/browser ./internal/remote' # started first
 
 background=
-trap '[ -z "$background" ] || kill -TERM "-$background" 2>/dev/null || true; rm -rf "$work"' EXIT
+trap 'for group in $background; do kill -TERM "-$group" 2>/dev/null || true; done; rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 
 stage='sh deploy/package/stage.sh'
@@ -29,23 +29,23 @@ echo 'Building, linting and testing; this takes about 10 minutes on two cores.'
 wait "$background"
 others=$("$go" list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | grep -Ev '/(test/(lab|install|wide|browser)|internal/remote|engine/orchestrate)$')
 
-# Linux shares processors between sessions before it looks at nice values, and each
-# node of the lab has a session. So the background work gets one with a low priority.
-setsid nice -n 19 sh -c "
-	{ echo 19 > /proc/self/autogroup; } 2>/dev/null
-	status=0
-	$run ./internal/engine/orchestrate &
-	CPU_NAME='(make lint)' $work/cputime.sh $stage Linting ${MAKE:-make} --no-print-directory lint || status=1
-	wait \$! || status=1
-	exit \$status
-" > "$work/background" 2>&1 &
+# go test prints its results in order, so a slow package hides the progress of the others.
+: > "$CPU_LOG"
+setsid sh -c 'minutes=0
+	while sleep 60; do echo "... $((minutes += 1)) min: $(grep -vc "(" "$CPU_LOG") of $0 packages tested"; done' \
+	"$(echo $slowest $others orchestrate lab | wc -w)" &
 background=$!
 
 status=0
+# A background job ignores Ctrl-C, so each gets a process group that the trap ends.
+CPU_NAME='(make lint)' setsid "$work/cputime.sh" ${MAKE:-make} --no-print-directory lint > "$work/lint" 2>&1 &
+lint=$! background="$background $!"
 $run -p 4 $slowest $others || status=1
+setsid $run ./internal/engine/orchestrate &
+simulations=$! background="$background $!"
 TEST_GOGC=100 $run ./test/lab || status=1
-wait "$background" || status=1
-cat "$work/background"
+wait "$simulations" || status=1
+if wait "$lint"; then echo 'ok  	(make lint)'; else status=1; cat "$work/lint"; fi
 
 times > "$work/total"
 printf '\n%7s %7s  %s\n' 'CPU s' 'wall s' 'package'

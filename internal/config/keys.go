@@ -29,7 +29,9 @@ func KeySections() []KeySection {
 			{"service", "keys", "", "Service settings: users, roles and login.", ""},
 			{"migrations", "list", requiredKey, "One entry for each cluster.", ""},
 		}},
-		{"`service`: authentication and roles", "Without this section, a single `MIGRATOR_TOKEN` grants full access. If no token is set either, the service listens only on the loopback interface and requires no authentication.", []Key{
+		{"`service`: authentication and roles", "Without this section, a single `MIGRATOR_TOKEN` grants full access. " +
+			"If no token is set either, the service listens only on loopback, and admits only " +
+			"[certain local accounts](../authentication.md#local-accounts).", []Key{
 			{"service.users", "path", "", "The file that lists users with their roles and tokens. See [The users file](#the-users-file).", "/etc/migrator/users.yaml"},
 			{"service.max_rolling", "number", "no limit", "How many clusters may [restart nodes at once](../fleet.md#limit-concurrent-restarts). Reverts count, but do not wait.", "2"},
 			{"service.url", "address", "", "The URL at which users reach the dashboard, usually through a reverse proxy. It may have a path prefix. `service.login` requires it.", "https://migrator.example.com"},
