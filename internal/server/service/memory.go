@@ -6,7 +6,7 @@ import (
 )
 
 // gcPercent keeps the heap close to the metadata that the service holds. An idle service allocates
-// little, so the more frequent collections cost about 2% of a core at 200,000 partitions.
+// little, so it can afford the more frequent collections.
 const gcPercent = 25
 
 // SaveMemory tunes the garbage collector of a process that runs a service, unless GOGC is set.
