@@ -101,19 +101,27 @@ func TestDeb_UpgradesAServiceWhileTheTakeoverIsOnHold(t *testing.T) {
 }
 
 func TestDeb_UpgradesAServiceInTheMiddleOfLoad(t *testing.T) {
-	m := startRelease(t, "dee25b82", "10s")
-	loads := func(s status.Status) bool { return s.Plan != nil && s.Plan.Name == string(cluster.Load) }
+	upgradeAtSecondRestart(t, "dee25b82", cluster.Load)
+}
+
+func TestDeb_UpgradesAServiceInTheMiddleOfHybrid(t *testing.T) {
+	upgradeAtSecondRestart(t, "9467a68b", cluster.Hybrid)
+}
+
+func upgradeAtSecondRestart(t *testing.T, release string, phase cluster.Phase) {
+	m := startRelease(t, release, "10s")
+	inPlan := func(s status.Status) bool { return s.Plan != nil && s.Plan.Name == string(phase) }
 	restarts := map[string]bool{}
 	before := m.drive(20*time.Minute, func(s status.Status) bool {
-		if loads(s) && s.Step != nil && s.Step.StoppedNode() {
+		if inPlan(s) && s.Step != nil && s.Step.StoppedNode() {
 			restarts[s.Step.ID] = true
 		}
 		return len(restarts) == 2
 	})
 	m.upgrade(t, before.Plan)
 	m.finish(t, func(s status.Status) {
-		if loads(s) && s.RunStatus == status.NeedsApproval {
-			t.Fatalf("load needs another approval: %s", s.Story.Headline)
+		if inPlan(s) && s.RunStatus == status.NeedsApproval {
+			t.Fatalf("%s needs another approval: %s", phase, s.Story.Headline)
 		}
 	})
 	for _, host := range []string{"k1", "k2", "k3"} {

@@ -9,7 +9,7 @@
 # `background` is for a command in virtual time, which runs beside the others at the lowest priority.
 
 # A release needs one pass of every suite on a commit that includes this one.
-candidate: 111588fa
+candidate: 4e6b9062
 
 areas:
   decisions:
@@ -237,6 +237,7 @@ suites:
     package: test/hosts
     tests:
       - TestDeb_UpgradesAServiceInTheMiddleOfASoak
+      - TestDeb_UpgradesAServiceInTheMiddleOfHybrid
       - TestDeb_UpgradesAServiceInTheMiddleOfLoad
       - TestDeb_UpgradesAServiceWhileTheTakeoverIsOnHold
 
