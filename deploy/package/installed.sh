@@ -17,6 +17,12 @@ if [ ! -d "$root/var/lib/migrator" ]; then
 	chown "$(entry | cut -d: -f3,4)" "$root/var/lib/migrator"
 fi
 
+template() { [ -e "$root/etc/migrator/$2" ] || install -m "$1" "$root/usr/share/migrator/$2" "$root/etc/migrator"; }
+if [ "$1" = configure ] && [ -n "$first" ]; then
+	template 0644 migrations.yaml
+	template 0600 environment
+fi
+
 if [ -z "$root" ] && [ -d /run/systemd/system ]; then
 	systemctl daemon-reload
 	if systemctl is-active --quiet migrator; then

@@ -22,8 +22,11 @@ contents:
   - {src: usr/share/fish/vendor_completions.d/migrator.fish, dst: /usr/share/fish/vendor_completions.d/migrator.fish}
   - {src: usr/share/doc/migrator, dst: /usr/share/doc/migrator, type: tree}
   - {dst: /etc/migrator, type: dir}
-  - {src: etc/migrator/migrations.yaml, dst: /etc/migrator/migrations.yaml, type: config|noreplace, file_info: {mode: 0644}}
-  - {src: etc/migrator/environment, dst: /etc/migrator/environment, type: config|noreplace, file_info: {mode: 0600}}
+  # dpkg prompts whenever both sides have changed a conffile, which fails an unattended upgrade.
+  # The deb therefore has templates, which installed.sh copies. rpm keeps an edited file without asking.
+  - {src: etc/migrator/*, dst: /usr/share/migrator/, packager: deb}
+  - {src: etc/migrator/migrations.yaml, dst: /etc/migrator/migrations.yaml, packager: rpm, type: config|noreplace, file_info: {mode: 0644}}
+  - {src: etc/migrator/environment, dst: /etc/migrator/environment, packager: rpm, type: config|noreplace, file_info: {mode: 0600}}
 
 scripts:
   postinstall: scripts/installed.sh

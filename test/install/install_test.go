@@ -95,6 +95,11 @@ func testDebLifecycle(t *testing.T, deb string) {
 			t.Errorf("%s: %v, %v, want %v", path, info, err, want)
 		}
 	}
+	if conffiles, _ := filepath.Glob(filepath.Join(root, "var/lib/dpkg/info/*.conffiles")); len(conffiles) > 0 {
+		if text, err := os.ReadFile(conffiles[0]); err != nil || strings.TrimSpace(string(text)) != "" {
+			t.Errorf("an upgrade could prompt for these conffiles: %s %v", text, err)
+		}
+	}
 	userConfig := filepath.Join(root, "etc/migrator/migrations.yaml")
 	journal := filepath.Join(root, "var/lib/migrator/journal.db")
 	write(t, userConfig, "migrations: [] # mine\n")
