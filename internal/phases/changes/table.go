@@ -150,7 +150,8 @@ var table = []Change{{
 }, {
 	ID: "software", Scope: OnRequest, Documented: true, Name: "Kafka's binaries", Actions: actions{plan.Install},
 	What: "A Kafka version is installed.",
-	When: "With [`software`](../journey.md)", Why: "The migration needs Kafka 3.9.", Undo: "A revert, until the protocol or metadata version is raised.",
+	When: "With [`software`](../journey.md)", Why: "The migration needs Kafka 3.9.",
+	Undo: "A revert, until the plan `protocol` (to 3.9), or `features` or `dynamic-quorum` (to 4.x).",
 }, {
 	ID: "features", Scope: OnRequest, Documented: true, Name: "feature levels", Actions: actions{plan.RaiseFeature},
 	What: "`metadata.version` and other feature levels are raised.",
