@@ -92,7 +92,9 @@ func (f *failover) survive(what, config string, fail func() (meanwhile func(stan
 	f.t.Logf("figure: %s: broker %d runs again after %s", what, f.stopped, time.Since(failed).Round(time.Second))
 	next.answers()
 	if f.serve != nil {
-		f.kill()
+		_ = f.serve.Process.Kill() // it may have started the broker itself, and then exited
+		<-f.ended
+		f.serve = nil
 	}
 	if f.operator = next; len(f.alerts) > 0 {
 		f.t.Errorf("an alert was sent without need: %+v", <-f.alerts)
