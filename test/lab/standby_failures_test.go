@@ -93,7 +93,7 @@ func (f *failover) survive(what, config string, fail func() (meanwhile func(stan
 	next.answers()
 	if f.serve != nil {
 		_ = f.serve.Process.Kill() // it may have started the broker itself, and then exited
-		<-f.ended
+		f.t.Logf("the failed service has ended: %v", <-f.ended)
 		f.serve = nil
 	}
 	if f.operator = next; len(f.alerts) > 0 {
