@@ -17,5 +17,8 @@ func Headlines() string {
 		quoted := lists.Map(e.Headlines, func(text string) string { return `"` + text + `"` })
 		return []string{strings.Join(quoted, ", "), code(string(e.ID)), string(e.Severity), fmt.Sprintf("[%s](../%[1]s)", e.Manual)}
 	}))
+	p.paragraph(`During an upgrade, [find the old clients](../journey.md#find-clients-that-4x-drops) for ` +
+		`"… client uses …" or "… clients use …" followed by "requests that Kafka 4.x rejects". ` +
+		`For "The request log of … cannot be watched", make that log readable.`)
 	return p.String()
 }
