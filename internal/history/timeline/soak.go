@@ -31,10 +31,12 @@ func (t *builder) addSoak(e record.Event) {
 	case s.HasLeader && t.soak.required != 0 && s.Required != t.soak.required:
 		t.addEvent(e, Said, "", "the required soak time changed to %s", humanize.Span(s.Required))
 	case s.RestartedBecause != "": // every later entry repeats the cause, such as the one after a drill
-		if s.Elapsed == 0 && s.RestartedBecause != t.soak.resetBecause {
+		if s.Elapsed > 0 {
+			t.soak.resetBecause = ""
+		} else if s.RestartedBecause != t.soak.resetBecause {
 			t.addEvent(e, Said, s.ResetBy.String(), "the soak was reset")
+			t.soak.resetBecause = s.RestartedBecause
 		}
-		t.soak.resetBecause = map[bool]string{true: s.RestartedBecause}[s.Elapsed == 0]
 	case s.Elapsed == 0 && !t.soak.started:
 		t.addEvent(e, Said, "", "started a soak of %s", humanize.Span(s.Required))
 		t.soak = soak{started: true}

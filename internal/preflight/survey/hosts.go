@@ -8,11 +8,9 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"migrator/internal/base/cmdline"
-	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/preflight/draft"
@@ -128,21 +126,12 @@ func inspectRemoteHosts(ctx context.Context, c draft.Cluster, login *config.SSH,
 		return
 	}
 	hosts := slices.DeleteFunc(clusterHosts(c), func(host string) bool { _, done := results[host]; return done })
-	sem := make(chan struct{}, machinesAtOnce)
-	var wg sync.WaitGroup
-	var mu sync.Mutex
-	for _, host := range hosts {
-		wg.Go(func() {
-			defer panics.Contain(ctx)
-			inTurn(sem, func() {
-				v := inspectHost(ctx, config.Access{Kind: config.OverSSH, Host: host, SSH: *login}, c)
-				mu.Lock()
-				defer mu.Unlock()
-				results[host] = v
-			})
-		})
+	found := mapAtOnce(ctx, hosts, machinesAtOnce, func(host string) hostResult {
+		return inspectHost(ctx, config.Access{Kind: config.OverSSH, Host: host, SSH: *login}, c)
+	})
+	for i, host := range hosts {
+		results[host] = found[i]
 	}
-	wg.Wait()
 }
 
 // clusterHosts returns the hosts of the brokers, controllers and ZooKeeper servers.

@@ -94,8 +94,10 @@ func (r *restartTimer) see(e Event) {
 	case Starting:
 		r.starting, r.took = e.Time, 0
 		if stoppedCleanly := !r.stopping.IsZero() && !r.stopped.Before(r.stopping); stoppedCleanly {
-			pause := e.Time.Sub(r.stopped)
-			r.starting = r.stopping.Add(map[bool]time.Duration{true: pause}[pause > maxPause])
+			r.starting = r.stopping
+			if pause := e.Time.Sub(r.stopped); pause > maxPause {
+				r.starting = r.stopping.Add(pause)
+			}
 		}
 	case StartedZK, StartedKRaft:
 		if !r.starting.IsZero() {
