@@ -74,5 +74,21 @@ func Image(stored []byte) (*kraftlog.Image, error) {
 		return nil, err
 	}
 	saved.Image.NextProducerID = *saved.NextProducerID
-	return &saved.Image, nil
+	return &saved.Image, upgradeMoves(stored, &saved.Image)
+}
+
+// upgradeMoves reads the reassignments of an image up to 1.2.0, which has their lists in the partition itself.
+func upgradeMoves(stored []byte, image *kraftlog.Image) error {
+	var old struct {
+		Topics map[string]struct{ Partitions map[int32]kraftlog.Move }
+	}
+	err := json.Unmarshal(stored, &old)
+	for name, topic := range old.Topics {
+		for number, move := range topic.Partitions {
+			partition := image.Topics[name].Partitions[number]
+			partition.Move = cmp.Or(partition.Move, kraftlog.NewMove(move.Adding, move.Removing))
+			image.Topics[name].Partitions[number] = partition
+		}
+	}
+	return err
 }

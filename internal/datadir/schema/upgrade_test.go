@@ -83,3 +83,19 @@ func TestImage_IsUnknownWithoutProducerIDs(t *testing.T) {
 		}
 	}
 }
+
+func TestImage_KeepsReassignments(t *testing.T) {
+	want := map[int32]kraftlog.Partition{
+		0: {Replicas: []int32{1, 2}, Move: kraftlog.NewMove([]int32{2}, []int32{1})},
+		1: {Replicas: []int32{3}},
+	}
+	for release, partitions := range map[string]string{
+		"1.2.0": `{"0":{"Replicas":[1,2],"Adding":[2],"Removing":[1]},"1":{"Replicas":[3],"Adding":null,"Removing":[]}}`,
+		"2.0.0": `{"0":{"Replicas":[1,2],"Move":{"Adding":[2],"Removing":[1]}},"1":{"Replicas":[3]}}`,
+	} {
+		got, err := Image([]byte(`{"NextProducerID":0,"Topics":{"orders":{"Partitions":` + partitions + `}}}`))
+		if err != nil || !reflect.DeepEqual(got.Topics["orders"].Partitions, want) {
+			t.Errorf("an image of %s is %+v: %v", release, got, err)
+		}
+	}
+}
