@@ -1,10 +1,6 @@
 package status
 
-import (
-	"cmp"
-
-	"migrator/internal/phases/gates"
-)
+import "migrator/internal/phases/gates"
 
 // IndexEntry is a kind of problem, as the manual's index of headlines lists it.
 type IndexEntry struct {
@@ -18,8 +14,7 @@ type IndexEntry struct {
 func Index() (index []IndexEntry) {
 	for i, k := range kinds {
 		if patterns := headlinesOf[k.id]; len(patterns) > 0 && kindOf(k.id) == &kinds[i] {
-			manual := cmp.Or(k.manual, gateSection(string(k.id)), generalSection)
-			index = append(index, IndexEntry{k.id, k.id.Severity(), manual, patterns})
+			index = append(index, IndexEntry{k.id, k.id.Severity(), k.section(k.id), patterns})
 		}
 	}
 	return index

@@ -108,7 +108,7 @@ func (p Problem) completed(in *Input) Problem {
 		return r
 	})
 	p.Action, p.Since = joinActions(p.remedies), cmp.Or(p.Since, failingSince(in, p.Gates))
-	p.Manual = cmp.Or(p.Manual, p.kind.manual, gateSection(string(p.ID)), generalSection)
+	p.Manual = cmp.Or(p.Manual, p.kind.section(p.ID))
 	p.revert, p.traits = cmp.Or(p.revert, p.kind.revert), p.traits|p.kind.traits
 	p.ownHarm = max(p.harm, p.kind.harm)
 	p.harm = p.ownHarm
@@ -122,6 +122,11 @@ func (p Problem) completed(in *Input) Problem {
 		p.rank = halting // it would have blocked the plan too
 	}
 	return p
+}
+
+// section is the part of the manual with the remedy for a problem of this kind.
+func (k *kind) section(id ConditionID) string {
+	return cmp.Or(k.manual, gateSection(string(id)), generalSection)
 }
 
 func gateSection(name string) string {
