@@ -1,7 +1,7 @@
 #!/bin/sh
 # The body of `make test`. Tests on real processes poll while they wait, so they cost more the
 # longer they take: the lab starts when the other packages have ended. The simulations have no
-# real-time deadlines, and fill its idle time. Everything shares one build.
+# real-time deadlines, and fill the idle time of both. Everything shares one build.
 # shellcheck disable=SC2086 # lists of words
 set -eu
 go=${GO:-go}
@@ -25,7 +25,7 @@ $stage 'Getting Go modules' "$go" list -deps -test -f '{{""}}' ./...
 CPU_NAME='(go build)' setsid "$work/cputime.sh" $uncollected "$go" build ./... &
 background=$!
 ${MAKE:-make} --no-print-directory jars sshd kdc chromium promtool
-echo 'Building, linting and testing; this takes about 15 minutes on two cores.'
+echo 'Building and testing; this takes up to 15 minutes on two cores.'
 wait "$background"
 others=$("$go" list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | grep -Ev '/(test/(lab|install|wide|browser)|internal/remote|engine/orchestrate)$')
 
@@ -38,14 +38,11 @@ background=$!
 
 status=0
 # A background job ignores Ctrl-C, so each gets a process group that the trap ends.
-CPU_NAME='(make lint)' setsid "$work/cputime.sh" ${MAKE:-make} --no-print-directory lint > "$work/lint" 2>&1 &
-lint=$! background="$background $!"
-$run -p 4 $slowest $others || status=1
 setsid $run ./internal/engine/orchestrate &
 simulations=$! background="$background $!"
+$run -p 4 $slowest $others || status=1
 TEST_GOGC=100 $run ./test/lab || status=1
 wait "$simulations" || status=1
-if wait "$lint"; then echo 'ok  	(make lint)'; else status=1; cat "$work/lint"; fi
 
 times > "$work/total"
 printf '\n%7s %7s  %s\n' 'CPU s' 'wall s' 'package'

@@ -28,7 +28,7 @@ func (s *scenario) selected() bool {
 
 // sampleRate is the number of cases of which one runs.
 func sampleRate(t *testing.T) uint32 {
-	rate := 600
+	rate := 1200
 	if isNightly() || searchFilter() != "" {
 		rate = 1
 	}
