@@ -45,10 +45,15 @@ func TestStatusExitCode_ReflectsWorstMigration(t *testing.T) {
 		}
 		return all
 	}
+	waitingFor := func(p status.Problem) []status.Status {
+		return []status.Status{{Story: status.Story{State: status.StoryWaiting, Problem: p.ID}, Problems: []status.Problem{p}}}
+	}
 	for _, tt := range []struct {
 		all  []status.Status
 		want int
 	}{
+		{waitingFor(status.Problem{ID: status.QuorumUnavailable}), 4},
+		{waitingFor(status.Problem{ID: status.QuorumUnavailable, Transient: true}), 0},
 		{inStates(status.StoryWorking, status.StoryDone, status.StoryWaiting), 0},
 		{inStates(status.StoryWorking, status.StoryYourTurn), 4},
 		{inStates(status.StoryYourTurn, status.StoryStopped), 3},

@@ -97,10 +97,10 @@ func showStatuses(cmd *cobra.Command, all []status.Status, asJSON, whole bool) e
 func endOfStories(all []status.Status, coded bool) error {
 	code := 0
 	for _, s := range all {
-		switch {
+		switch label, _ := s.Label(); {
 		case s.Critical(), s.Story.State == status.StoryStopped:
 			code = exitRefused
-		case s.Story.State == status.StoryYourTurn:
+		case s.Story.State == status.StoryYourTurn, label == status.StateActionRequired, label == status.StateNeedsApproval:
 			if code == 0 {
 				code = exitWaiting
 			}
