@@ -46,7 +46,7 @@ func newRootCommand() *cobra.Command {
 rolling restarts, and can roll back until you finalize. It also upgrades Kafka to 4.x and
 recovers lost controller quorums. It restarts nodes only in a plan that you have approved.
 
-A migration needs only the first six commands, in that order. If there is only one
+The first group of commands migrates a cluster, in that order. If there is only one
 migration, you can omit its name. To try migrator without Kafka, run "migrator demo".
 
 Exit codes: 0 done; 1 failed; 2 usage or configuration error; 3 refused by a gate;

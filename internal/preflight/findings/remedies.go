@@ -143,7 +143,7 @@ func remedies(migration string) map[string]string {
 		"MIG335": "Add the credentials to the node's `settings`. If a JAAS file provides them, waive this finding.",
 		"MIG336": "Add migrator's principal to super.users in the controllers' `settings`.",
 		"MIG337": "Run " + cmdline.For(migration, "migrator grant").Code() + ". A broader ACL than it adds can deny other clients.",
-		"MIG338": "Make migrator's principal a super user on the controllers, and grant it the broker permissions in docs/secured.md. With allow.everyone.if.no.acl.found=true, make it a super user on the brokers instead, because a new ACL can deny other clients.",
+		"MIG338": "Make migrator's principal a super user on the controllers, and give it the broker permissions with `migrator grant`. With allow.everyone.if.no.acl.found=true, make it a super user on the brokers instead, because a new ACL can deny other clients.",
 		"MIG339": "Configure a common TLS version and cipher suite on both sides.",
 		"MIG340": "Give the controllers the brokers' ZooKeeper identity: the same principal or user in the Client section, or a zookeeper.ssl.keystore.location with the same subject. With kerberos.removeHostFromPrincipal=true, the principal's host may differ. Do not just extend the ACLs, because each node's new znodes would exclude the others. If ZooKeeper maps both to one name, or the controllers are its super user, override this finding.",
 		"MIG341": "Correct the properties file. The broker does not start with it.",
