@@ -13,7 +13,7 @@ import (
 	"migrator/test/headlines"
 )
 
-var variable = regexp.MustCompile(`(?i)…|%[sd]|(broker|controller) \d+|\bX\b|\b(is|has)\b`)
+var variable = regexp.MustCompile(`(?i)…|%[sd]|\{\w+\}|(broker|controller) \d+|\bX\b|\b(is|has)\b`)
 
 // missingFrom returns a fixed part of the message that the lowercase text does not contain.
 func missingFrom(text, message string) string {
@@ -72,6 +72,25 @@ func TestTroubleshooting_ListsEveryHeadline(t *testing.T) {
 	}
 	if found < 100 {
 		t.Errorf("only %d parts of headlines were found in the source", found)
+	}
+}
+
+func TestTroubleshooting_ListsTheFailureOfEveryAction(t *testing.T) {
+	page, found := strings.ToLower(headlines.Page()), 0
+	for _, f := range sources(t) {
+		if !declares(f.ast, "actionKinds") {
+			continue
+		}
+		eachString(f.ast, func(_ token.Pos, text, _ string) {
+			if isFailure := strings.HasSuffix(text, "."); isFailure { // titles have no period
+				if found++; missingFrom(page, text) != "" {
+					t.Errorf("the page lacks %q", text)
+				}
+			}
+		})
+	}
+	if found < 20 {
+		t.Errorf("only %d failures were found in the source", found)
 	}
 }
 

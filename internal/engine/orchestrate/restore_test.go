@@ -100,6 +100,9 @@ func TestRestoration_ReturnsANodeThatExits(t *testing.T) {
 					if s.Plan.Name != c.plan || !strings.Contains(s.Story.Why, simcluster.RejectedChange) {
 						t.Errorf("plan %s: the error is not quoted: %s", s.Plan.Name, s.Story.Why)
 					}
+					if lead, _ := s.Lead(); !strings.HasSuffix(lead.Manual, "exited-after-it-was-started") {
+						t.Errorf("the status links to %s", lead.Manual)
+					}
 					f.give(orchestrate.Retry)
 					f.expect("the next try", hasRunStatus(status.Executing))
 				}

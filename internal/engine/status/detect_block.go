@@ -149,7 +149,7 @@ func currentBlock(in *Input, found []Problem) Problem {
 	})
 	if !ok {
 		p = recordedBlock(in)
-		p.Manual = gateSection(cmp.Or(b.Gate, b.Awaited.Gate))
+		p.Manual = cmp.Or(gateSection(cmp.Or(b.Gate, b.Awaited.Gate)), textIf(len(b.Exited)+len(b.Restored) > 0, exitedSection))
 		return p
 	}
 	p.Manual, p.traits = cmp.Or(p.kind.manual, gateSection(string(p.ID))), p.kind.traits&quotesLog

@@ -80,6 +80,7 @@ var headlinesOf = map[ConditionID][]string{
 		"The server logs of the next nodes cannot be read", "… was not restarted with the planned file",
 		"Stop broker … now: it is about to delete records", "… was stopped before it could delete records",
 		"A node would not start with Kafka …", "Kafka … could not be installed on …", "Kafka did not raise …",
+		"Kafka would reject the new feature levels", "A broker gives out no producer IDs",
 		"The level of kafka.request.logger could not be changed", "A ZooKeeper server did not stop", "The failover drill failed",
 		"No controller accepts metadata changes yet", "Preferred leaders could not be elected",
 		"Some canary records could not be read back", "The canary topic could not be changed", "The backup before this step failed",

@@ -63,6 +63,7 @@ const (
 	zooKeeperSection = "troubleshooting.md#zookeeper-is-unreachable"
 	brokenSection    = "status.md#the-migration-is-broken"
 	blocksSection    = "troubleshooting.md#a-step-is-blocked"
+	exitedSection    = "troubleshooting.md#broker-2-exited-after-it-was-started"
 	alarmsSection    = "troubleshooting.md#safety-alarms"
 	isrSection       = "troubleshooting.md#under-replicated-partitions-a-broker-does-not-rejoin-the-isr"
 	impairedSection  = "troubleshooting.md#a-running-broker-lacks-metadata-logins-or-a-controller"
