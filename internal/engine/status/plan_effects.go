@@ -62,7 +62,7 @@ func (s Status) clientImpactOf(p *Plan) (out []SummaryItem) {
 			usual = append(usual, statement("Metadata changes pause while the controller changes."))
 		}
 		if step.LimitsConnections {
-			usual = append(usual, statement("Where acks=1 may be used, they are disconnected just before the stop."))
+			usual = append(usual, statement("Where acks=1 may be used, they are disconnected just before the stop, and wait several seconds longer."))
 		}
 		if step.RisksAcksOne {
 			risks = append(risks, caution("Producers with acks=1 can lose records."))
