@@ -1,12 +1,14 @@
 package lab_test
 
 import (
+	"errors"
 	"regexp"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -22,8 +24,15 @@ func TestRevert_WaitsUntilAKRaftOnlyTopicConfigIsRemoved(t *testing.T) {
 	originals := op.files(op.c.BrokerIDs())
 	op.drive(4*time.Minute, complete(cluster.Load))
 	alter := func(change kadm.IncrementalOp) {
-		responses, err := all.admin.AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Op: change, Name: "remote.log.copy.disable", Value: new("true")}}, "app-1")
-		all.check(err, firstOf(responses))
+		configs := []kadm.AlterConfig{{Op: change, Name: "remote.log.copy.disable", Value: new("true")}}
+		var refusal error
+		op.until("the broker knows the topic", time.Minute, func() bool { // one that has just started answers before it does
+			responses, err := all.admin.AlterTopicConfigs(t.Context(), configs, "app-1")
+			all.check(err)
+			refusal = responses[0].Err
+			return !errors.Is(refusal, kerr.UnknownTopicOrPartition)
+		})
+		all.check(refusal)
 	}
 	alter(kadm.SetConfig)
 	op.await("the warning", func(s status.Status) bool { return s.Revert.Discouraged() })

@@ -164,6 +164,7 @@ func TestAccept_RejectsAPasswordThatLocksOutRunningNodes(t *testing.T) {
 	} {
 		op.replaceInFiles(edit.ids, edit.old, edit.with)
 		op.approveNodePlan("accept")
+		op.await("the end of the edit's alarm", func(s status.Status) bool { return !s.Critical() })
 		op.approveNodePlan("restart", "--node", edit.restart)
 		op.drive(4*time.Minute, op.withoutAlarms(complete(cluster.Load)))
 	}
