@@ -26,11 +26,12 @@ func TestRevert_WaitsUntilAKRaftOnlyTopicConfigIsRemoved(t *testing.T) {
 	alter := func(change kadm.IncrementalOp) {
 		configs := []kadm.AlterConfig{{Op: change, Name: "remote.log.copy.disable", Value: new("true")}}
 		var refusal error
-		op.until("the broker knows the topic", time.Minute, func() bool { // one that has just started answers before it does
+		// A broker that has just started answers by itself, until it has heard from the KRaft controller.
+		op.until("the controller answers", time.Minute, func() bool {
 			responses, err := all.admin.AlterTopicConfigs(t.Context(), configs, "app-1")
 			all.check(err)
-			refusal = responses[0].Err
-			return !errors.Is(refusal, kerr.UnknownTopicOrPartition)
+			refusal = firstOf(responses)
+			return !errors.Is(refusal, kerr.UnknownTopicOrPartition) && !errors.Is(refusal, kerr.InvalidConfig)
 		})
 		all.check(refusal)
 	}
