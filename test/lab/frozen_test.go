@@ -6,11 +6,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
@@ -60,6 +62,33 @@ func TestRevert_AFrozenISRBesideALostBroker(t *testing.T) {
 	}
 }
 
+// migrator cannot see the fault here, so the status must lead the operator to it.
+func TestRemedies_ForAFrozenISRWithoutServerLogs(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	c := startCluster(t, lab.Options{JVM: []string{"-javaagent:" + javaAgent(t, "Orphan")}})
+	op, _ := byHand(t, c, lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 1, StepTimeout: "2m"}, 0)
+	originals := op.files(c.BrokerIDs())
+	op.drive(5*time.Minute, complete(cluster.Load))
+	op.armFrozenISRs(op.orderBack()[2:])
+	op.whileReverting = op.restartUnreadLeaders
+	op.goesBack(cluster.Initial, originals)
+	if len(op.thawed) == 0 {
+		t.Error("no broker was restarted by hand")
+	}
+	assertCanaryIntact(t, op.status())
+}
+
+// orderBack lists the brokers as a revert would restart them in ZooKeeper mode.
+func (op *operator) orderBack() (order []int32) {
+	for _, s := range op.wayBack(cluster.Initial).Steps {
+		if strings.HasPrefix(s.ID, "back-to-zookeeper-") {
+			order = append(order, s.Batch...)
+		}
+	}
+	return order
+}
+
 // revertWithFrozenISRs injects the defect into the last brokers of the revert's roll.
 func revertWithFrozenISRs(t *testing.T, brokers int) *operator {
 	c := startCluster(t, lab.Options{JVM: []string{"-javaagent:" + javaAgent(t, "Orphan")}})
@@ -67,12 +96,7 @@ func revertWithFrozenISRs(t *testing.T, brokers int) *operator {
 	originals := op.files(c.BrokerIDs())
 	op.drive(5*time.Minute, complete(cluster.Load))
 	started := op.starts(c.BrokerIDs())
-	var order []int32
-	for _, s := range op.wayBack(cluster.Initial).Steps {
-		if strings.HasPrefix(s.ID, "back-to-zookeeper-") {
-			order = append(order, s.Batch...)
-		}
-	}
+	order := op.orderBack()
 	// The new ZooKeeper controller is restarted last, so either of the first two may go first.
 	op.armFrozenISRs(order[len(order)-brokers:])
 	op.goesBack(cluster.Initial, originals)
@@ -164,14 +188,38 @@ func (op *operator) restartFrozenLeaders(s status.Status) {
 			}
 			continue
 		}
-		op.thawed = append(op.thawed, id)
-		op.stopsAll([]int32{id})
-		op.startsAll([]int32{id})
-		if err := op.c.Ready(op.t.Context(), fmt.Sprint(id)); err != nil {
-			op.t.Fatal(err)
-		}
-		op.until("the plan continues", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
+		op.thaw(id)
 	}
+}
+
+var logSearch = regexp.MustCompile("Search the server log of brokers? (.*?) for `(.*?)`")
+
+// restartUnreadLeaders searches the logs that the status names, and restarts a broker that has the line.
+func (op *operator) restartUnreadLeaders(s status.Status) {
+	op.t.Helper()
+	advice := logSearch.FindStringSubmatch(s.Story.ToDo)
+	if advice == nil {
+		return
+	}
+	for _, id := range lists.Without(op.c.BrokerIDs(), op.thawed) {
+		if strings.Contains(advice[1], fmt.Sprint(id)) && op.logged(id, advice[2]) > 0 {
+			_, shown, _ := op.run("status", op.name)
+			op.t.Logf("restarting broker %d:\n%s", id, shown)
+			op.thaw(id)
+			return
+		}
+	}
+}
+
+func (op *operator) thaw(id int32) {
+	op.t.Helper()
+	op.thawed = append(op.thawed, id)
+	op.stopsAll([]int32{id})
+	op.startsAll([]int32{id})
+	if err := op.c.Ready(op.t.Context(), fmt.Sprint(id)); err != nil {
+		op.t.Fatal(err)
+	}
+	op.until("the plan continues", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
 }
 
 // electionsWithoutCandidate counts the failed elections in a log that frozen ISRs explain:

@@ -245,6 +245,7 @@ func TestAPersonMigratesByHand(t *testing.T) {
 	if offered.Drill == nil || offered.Drill.Verdict != "pass" || len(offered.Drill.Runs) < 2 {
 		t.Errorf("drills by hand: %+v", offered.Drill)
 	}
+	op.whileReverting = op.restartUnreadLeaders
 	op.goesBack(cluster.Initial, originals)
 }
 

@@ -308,6 +308,7 @@ suites:
       - TestRemedies_ForConfigZnodesDoNoHarm
       - TestRemedies_ForCredentialsAndACLsDoNoHarm
       - TestRemedies_ForAQuorumThatCannotMigrateDoNoHarm
+      - TestRemedies_ForAFrozenISRWithoutServerLogs
 
   - name: container-remedies
     prepare: sh test/hosts/install.sh

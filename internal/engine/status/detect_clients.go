@@ -104,7 +104,7 @@ func (p Problem) restoringWrites(in *Input) Problem {
 	} else if behind := in.underReplicated().behind; len(behind) > 0 {
 		backlog, _ := describeCatchUp(*in)
 		p.Nodes, p.Cause = behind, p.Cause+"; "+uncapitalize(nodesAre(in, behind))+" running but out of the ISR"+backlog
-		return p.running(awaitReplicas, logsAct(in, behind[0]))
+		return p.running(awaitReplicas, logsAct(in, behind[0])).suspectingUnreadLeaders(in)
 	}
 	return p
 }

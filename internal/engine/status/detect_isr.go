@@ -65,7 +65,7 @@ func (in *Input) lagging() Problem {
 	overdue := lagOverdue(in, held, waited, shrinking)
 	switch {
 	case overdue:
-		p = p.running("Look for replica fetcher, disk or network errors with %s.", logsAct(in, behind[0]))
+		p = p.running("Look for replica fetcher, disk or network errors with %s.", logsAct(in, behind[0])).suspectingUnreadLeaders(in)
 		p.Headline = fmt.Sprintf("%s %s not rejoined the ISR%s.", humanize.Capitalize(names), humanize.Plural(len(behind), "has", "have"),
 			textIf(waited > minSlowDuration, " after "+formatDuration(waited)))
 	case len(held) == 0:
@@ -140,6 +140,7 @@ type shortage struct {
 	count  int
 	behind []int32 // the brokers that are out of their ISRs
 	frozen []int32 // the leaders that cannot take them back
+	unread []int32 // the leaders whose server logs migrator cannot read
 }
 
 // underReplicated scans all partitions, so it does that only once.
@@ -147,7 +148,7 @@ func (in *Input) underReplicated() shortage {
 	if in.short != nil {
 		return *in.short
 	}
-	count, missing, stuck := 0, map[int32]bool{}, map[int32]bool{}
+	count, missing, stuck, leaders := 0, map[int32]bool{}, map[int32]bool{}, map[int32]bool{}
 	for _, p := range lists.Filter(orZero(in.Snapshot.Partitions()), facts.Partition.UnderReplicated) {
 		awaited := slices.DeleteFunc(p.OutOfSync(), func(id int32) bool { return in.State.Nodes[id].Lost })
 		if len(awaited) == 0 {
@@ -156,8 +157,10 @@ func (in *Input) underReplicated() shortage {
 		if count++; hasFrozenISR(in, p) {
 			stuck[p.Leader] = true
 		}
+		leaders[p.Leader] = true
 		maps.Copy(missing, lists.Set(awaited))
 	}
-	in.short = &shortage{count, slices.Sorted(maps.Keys(missing)), slices.Sorted(maps.Keys(stuck))}
+	unread := lists.Filter(slices.Sorted(maps.Keys(leaders)), func(id int32) bool { return orZero(in.Snapshot.Lines[id]).Unsupported })
+	in.short = &shortage{count, slices.Sorted(maps.Keys(missing)), slices.Sorted(maps.Keys(stuck)), unread}
 	return *in.short
 }

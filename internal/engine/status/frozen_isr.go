@@ -9,6 +9,8 @@ import (
 	"migrator/internal/phases/gates"
 )
 
+const frozenISRLine = "alter-partition-channel-manager]: Error due to"
+
 // hasFrozenISR reports whether the partition's leader can no longer change its ISRs.
 func hasFrozenISR(in *Input, p facts.Partition) bool {
 	return p.HasLeader && orZero(in.Snapshot.Lines[p.Leader]).FreezesISR()
@@ -36,6 +38,16 @@ func (p Problem) restartingFrozenLeader(in *Input, id int32) Problem {
 	p.Action = fmt.Sprintf("Restart broker %d with its current configuration; waiting does not help.", id)
 	if p = p.offeringRestart(in, id); p.needsOperator && p.Command == nil { // no gate guards a manual restart
 		p.Action += " Partitions with no other in-sync replica are offline during a manual restart, so first check that unclean.leader.election.enable is false."
+	}
+	return p
+}
+
+// suspectingUnreadLeaders puts the operator's own check for a frozen ISR first, because only a leader's log shows one.
+func (p Problem) suspectingUnreadLeaders(in *Input) Problem {
+	if unread := in.underReplicated().unread; len(unread) > 0 {
+		p.Action = fmt.Sprintf("Search the server log of %s for `%s`; migrator cannot read it. "+
+			"A leader that has logged this since its start cannot change its ISRs: check that unclean.leader.election.enable is false, "+
+			"and restart it with its current configuration. Otherwise, %s", nodeList(*in, unread), frozenISRLine, uncapitalize(p.Action))
 	}
 	return p
 }

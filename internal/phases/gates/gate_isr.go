@@ -168,7 +168,8 @@ var isrAsBeforeGate = aboutBatch("broker", availability(ISRAsBefore, "MIG155", "
 
 func judgeISRAsBefore(l *look) {
 	l.todo = advice{"The batch is running, but its replicas have not caught up, so the next batch would remove a second replica.",
-		"Wait. If there is no progress, check the broker's server log for replica fetcher errors."}
+		"Wait. If there is no progress, check the broker's server log for replica fetcher errors, " +
+			"and the logs of the partitions' leaders for errors of the alter-partition channel."}
 	l.wholeISR()
 }
 

@@ -32,6 +32,7 @@ type Options struct {
 	Soak            time.Duration // in dual-write; 0: thirty seconds
 	Hooks           bool          // with hooks around plans and nodes
 	LogCommands     bool          // a command brings each node's log: what it said before a life of the service is lost
+	NoLogs          bool          // every node has `logs: none`
 	FailedElections int32         // before the quorum's first leader; they put its epoch ahead of /controller_epoch
 	Manager         Manager
 	AcksOne         string          // a topic that has a producer with acks=1

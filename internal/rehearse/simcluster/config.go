@@ -61,6 +61,9 @@ func (o Options) migration() config.Migration {
 		if o.LogCommands {
 			m.Nodes[i].Logs = config.Logs{Argv: []string{"sim", "logs", "-n", "0", fmt.Sprint(n.ID)}}
 		}
+		if o.NoLogs {
+			m.Nodes[i].Logs = config.Logs{None: true}
+		}
 		if o.Manager == Systemd {
 			m.Nodes[i].Commands = systemdCommands(n)
 		}

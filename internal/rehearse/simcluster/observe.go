@@ -138,6 +138,9 @@ func (l *Life) lineFacts(s *facts.Snapshot, want observe.Want, begun time.Time) 
 		}
 		mark, ok := l.marks[id]
 		switch {
+		case n.Logs.None:
+			s.Lines[id] = facts.Known(facts.Lines{Unsupported: true}, "log", begun)
+			continue
 		case !ok && len(n.Logs.Argv) > 0:
 			s.Lines[id] = facts.Known(facts.Lines{Unsupported: true, Why: unmarked}, "log", begun)
 			continue
@@ -210,7 +213,7 @@ func (l *Life) MarkLogs(_ context.Context, ids []int32) (map[int32]string, error
 		n := l.c.nodes[id]
 		l.marks[id], l.lost[id] = len(n.lines), false
 		out[id] = noderead.MarkedByCommand
-		if len(n.Logs.Argv) == 0 {
+		if len(n.Logs.Files) > 0 {
 			text, _ := json.Marshal([]noderead.FileCursor{{Path: n.Logs.Files[0], Cursor: remote.Cursor{Offset: int64(len(n.lines))}}}) // it always encodes
 			out[id] = string(text)
 		}
