@@ -45,6 +45,7 @@ func (p Problem) restartingFrozenLeader(in *Input, id int32) Problem {
 // suspectingUnreadLeaders puts the operator's own check for a frozen ISR first, because only a leader's log shows one.
 func (p Problem) suspectingUnreadLeaders(in *Input) Problem {
 	if unread := in.underReplicated().unread; len(unread) > 0 {
+		p.Command = nil // it shows the replica's log, which is now the second step
 		p.Action = fmt.Sprintf("Search the server log of %s for `%s`; migrator cannot read it. "+
 			"A leader that has logged this since its start cannot change its ISRs: check that unclean.leader.election.enable is false, "+
 			"and restart it with its current configuration. Otherwise, %s", nodeList(*in, unread), frozenISRLine, uncapitalize(p.Action))
