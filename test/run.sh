@@ -25,7 +25,7 @@ $stage 'Getting Go modules' "$go" list -deps -test -f '{{""}}' ./...
 CPU_NAME='(go build)' setsid "$work/cputime.sh" $uncollected "$go" build ./... &
 background=$!
 ${MAKE:-make} --no-print-directory jars sshd kdc chromium promtool
-echo 'Building and testing; this takes up to 15 minutes on two cores.'
+echo 'Building and testing; this takes 15 minutes on two cores, and up to 25 on slow ones.'
 wait "$background"
 others=$("$go" list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | grep -Ev '/(test/(lab|install|wide|browser)|internal/remote|engine/orchestrate)$')
 
