@@ -36,6 +36,7 @@ type upgrader struct {
 func withKafka4Upgrade(t *testing.T, y lab.YAMLOptions, route string) lab.YAMLOptions {
 	t.Helper()
 	y.Name, y.Route = "payments", route
+	y.StepTimeout = "10m" // the start checks of all parallel tests take turns on this host
 	for _, version := range []string{lab.DefaultVersion, release.Newest} {
 		y.Software = append(y.Software, jarsFor(t, lab.Options{Version: version}))
 	}

@@ -169,3 +169,12 @@ func TestFindSoftware_ExcusesOnlyAControllerThatIsNotRunning(t *testing.T) {
 		}
 	}
 }
+
+func TestFindSoftware_NamesTheTimeoutThatEndedIt(t *testing.T) {
+	e, _, _ := newInstallFixture(t, "")
+	e.m.Gates.StepTimeout, e.m.Nodes[0].Software = time.Nanosecond, []config.Software{{Version: "4.1.1", Install: []string{"true"}}}
+	_, err := e.Do(t.Context(), Task{Action: plan.Action{Kind: plan.FindSoftware, Version: "4.1.1"}})
+	if want := "did not finish within gates.step_timeout"; !strings.Contains(fmt.Sprint(err), want) {
+		t.Errorf("%v, want %s", err, want)
+	}
+}

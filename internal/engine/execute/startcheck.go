@@ -2,6 +2,7 @@ package execute
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -68,7 +69,12 @@ func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
 			return nil
 		})
 	}
-	if err := asking.Wait(); err != nil {
+	err := asking.Wait()
+	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return Result{}, fmt.Errorf("the start checks did not finish within gates.step_timeout (%s), and no node was stopped; "+
+			"the host may be overloaded: %w", humanize.Duration(e.m.Gates.StepTimeout), err)
+	}
+	if err != nil {
 		return Result{}, err
 	}
 	if len(nodesWith) > 0 {
