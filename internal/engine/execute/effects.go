@@ -2,8 +2,11 @@ package execute
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/config"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
@@ -97,7 +100,13 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 	if !known {
 		return Result{}, fmt.Errorf("unknown action %q", t.Action.Kind)
 	}
-	return effect.perform(e, ctx, t)
+	begun := time.Now()
+	res, err := effect.perform(e, ctx, t)
+	// An action also has shorter deadlines, which this setting does not change.
+	if limit := e.m.Gates.StepTimeout; errors.Is(err, context.DeadlineExceeded) && time.Since(begun) >= limit {
+		err = fmt.Errorf("%w (gates.step_timeout is %s)", err, humanize.Duration(limit))
+	}
+	return res, err
 }
 
 // Probe finds out whether the action was done. It changes nothing.

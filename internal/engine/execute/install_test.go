@@ -170,11 +170,13 @@ func TestFindSoftware_ExcusesOnlyAControllerThatIsNotRunning(t *testing.T) {
 	}
 }
 
-func TestFindSoftware_NamesTheTimeoutThatEndedIt(t *testing.T) {
-	e, _, _ := newInstallFixture(t, "")
+func TestDo_NamesTheTimeoutThatEndedAnAction(t *testing.T) {
+	e, install, _ := newInstallFixture(t, "sleep 3")
+	e.local = localHost
 	e.m.Gates.StepTimeout, e.m.Nodes[0].Software = time.Nanosecond, []config.Software{{Version: "4.1.1", Install: []string{"true"}}}
-	_, err := e.Do(t.Context(), Task{Action: plan.Action{Kind: plan.FindSoftware, Version: "4.1.1"}})
-	if want := "did not finish within gates.step_timeout"; !strings.Contains(fmt.Sprint(err), want) {
-		t.Errorf("%v, want %s", err, want)
+	for _, a := range []plan.Action{install.Action, {Kind: plan.FindSoftware, Version: "4.1.1"}, {Kind: plan.DryRunHook, Argv: []string{"sleep", "3"}}} {
+		if _, err := e.Do(t.Context(), Task{Action: a}); !strings.Contains(fmt.Sprint(err), "(gates.step_timeout is ") {
+			t.Errorf("%s: %v", a.Kind, err)
+		}
 	}
 }

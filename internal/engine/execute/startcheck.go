@@ -2,7 +2,6 @@ package execute
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -69,13 +68,8 @@ func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
 			return nil
 		})
 	}
-	err := asking.Wait()
-	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return Result{}, fmt.Errorf("the start checks did not finish within gates.step_timeout (%s), and no node was stopped; "+
-			"the host may be overloaded: %w", humanize.Duration(e.m.Gates.StepTimeout), err)
-	}
-	if err != nil {
-		return Result{}, err
+	if err := asking.Wait(); err != nil {
+		return Result{}, fmt.Errorf("the start checks did not finish, and no node was stopped: %w", err)
 	}
 	if len(nodesWith) > 0 {
 		return Result{}, fmt.Errorf("%s. No node was stopped", describeProblems(e.m.Name, nodesWith))
