@@ -91,6 +91,9 @@ func (c *restrictedCluster) auditSudo() {
 		c.t.Error("sudo has denied a command")
 	}
 	for rule := range strings.Lines(privileges.Sudoers) {
+		if strings.Contains(rule, "reset-failed") {
+			continue // only after a crash loop: TestSudo_TheRulesLiftTheStartLimit
+		}
 		if _, command, ok := strings.Cut(rule, "NOPASSWD: "); ok && !strings.Contains(log, "COMMAND="+command) {
 			c.t.Errorf("no step has used the rule %s", rule)
 		}

@@ -100,6 +100,21 @@ func TestSudo_PreflightAgreesWithSudo(t *testing.T) {
 	}
 }
 
+// After a crash loop, systemd rejects every start, also the one that restores a node.
+func TestSudo_TheRulesLiftTheStartLimit(t *testing.T) {
+	requireHosts(t)
+	h := startSudoHost(t)
+	for id, unit := range map[int32]string{sudoBroker: "kafka", sudoController: "kafka-controller"} {
+		h.setUnit(unit, `StartLimitIntervalSec=1h\nStartLimitBurst=1`)
+		h.sh("mkdir -p /var/lib/kafka/metadata-3001; for dir in /var/lib/kafka/*/; do echo version=0 > $dir/meta.properties; done",
+			"for try in 1 2 3; do systemctl stop "+unit+"; systemctl start "+unit+" || break; done", "systemctl is-failed "+unit)
+		if err := h.perform(h.action(plan.Start, id)); err != nil {
+			t.Error(err)
+		}
+		h.expectActive(unit, true)
+	}
+}
+
 // Each fault is refused, and then shown to break the start of a real broker.
 func TestStartupHazards_KeepTheBrokerRunning(t *testing.T) {
 	requireHosts(t)

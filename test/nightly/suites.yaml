@@ -182,6 +182,7 @@ suites:
       - TestUnitCheck_AgreesWithSystemd
       - TestSystemd_DependenciesAreNamedBeforeTheStop
       - TestSudo_PreflightAgreesWithSudo
+      - TestSudo_TheRulesLiftTheStartLimit
       - TestPrivileges_TheDocumentedOnesSuffice
       - TestStartupHazards_KeepTheBrokerRunning
       - TestKafkaAlerts_FireInEveryPhase

@@ -85,9 +85,11 @@ const Sudoers = `Defaults:kafka !requiretty
 # Brokers
 kafka ALL=(root) NOPASSWD: /usr/bin/systemctl start kafka
 kafka ALL=(root) NOPASSWD: /usr/bin/systemctl stop kafka
+kafka ALL=(root) NOPASSWD: /usr/bin/systemctl reset-failed kafka
 # Controllers
 kafka ALL=(root) NOPASSWD: /usr/bin/systemctl start kafka-controller
 kafka ALL=(root) NOPASSWD: /usr/bin/systemctl stop kafka-controller
+kafka ALL=(root) NOPASSWD: /usr/bin/systemctl reset-failed kafka-controller
 kafka ALL=(root) NOPASSWD: /usr/bin/systemctl kill --signal=KILL kafka-controller
 kafka ALL=(root) NOPASSWD: /usr/bin/systemctl enable kafka-controller
 kafka ALL=(root) NOPASSWD: /usr/bin/systemctl disable kafka-controller
