@@ -174,7 +174,8 @@ func TestDo_NamesTheTimeoutThatEndedAnAction(t *testing.T) {
 	e, install, _ := newInstallFixture(t, "sleep 3")
 	e.local = localHost
 	e.m.Gates.StepTimeout, e.m.Nodes[0].Software = time.Nanosecond, []config.Software{{Version: "4.1.1", Install: []string{"true"}}}
-	for _, a := range []plan.Action{install.Action, {Kind: plan.FindSoftware, Version: "4.1.1"}, {Kind: plan.DryRunHook, Argv: []string{"sleep", "3"}}} {
+	dryRun := plan.Action{Kind: plan.DryRunHook, Argv: []string{"sleep", "3"}}
+	for _, a := range []plan.Action{install.Action, dryRun, {Kind: plan.FindSoftware, Version: "4.1.1"}} {
 		if _, err := e.Do(t.Context(), Task{Action: a}); !strings.Contains(fmt.Sprint(err), "(gates.step_timeout is ") {
 			t.Errorf("%s: %v", a.Kind, err)
 		}
