@@ -24,6 +24,15 @@ var ErrInDoubt = errors.New("the write may or may not have happened")
 // to a container that is gone.
 var ErrNoAnswer = errors.New("the node is unreachable")
 
+// commandLine names a command in an error. The rest of a script would push the cause out of sight.
+func commandLine(argv []string) string {
+	first, _, isScript := strings.Cut(strings.Join(argv, " "), "\n")
+	if isScript {
+		return first + " ..."
+	}
+	return first
+}
+
 // NotStartedError is a command that certainly had no effect.
 type NotStartedError struct {
 	Argv []string // redacted
@@ -31,7 +40,7 @@ type NotStartedError struct {
 }
 
 func (e *NotStartedError) Error() string {
-	return fmt.Sprintf("start %s: %v", strings.Join(e.Argv, " "), e.Err)
+	return fmt.Sprintf("start %s: %v", commandLine(e.Argv), e.Err)
 }
 
 // Unwrap gives the cause, such as exec.ErrNotFound.
@@ -56,9 +65,9 @@ type StillRunningError struct {
 
 func (e *StillRunningError) Error() string {
 	if e.PID == 0 {
-		return fmt.Sprintf("run %s: it may still be running: %v", strings.Join(e.Argv, " "), e.Err)
+		return fmt.Sprintf("run %s: it may still be running: %v", commandLine(e.Argv), e.Err)
 	}
-	return fmt.Sprintf("run %s: still running as process %d: %v", strings.Join(e.Argv, " "), e.PID, e.Err)
+	return fmt.Sprintf("run %s: still running as process %d: %v", commandLine(e.Argv), e.PID, e.Err)
 }
 
 // Unwrap gives the context's error.

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -253,7 +252,7 @@ func (f *followed) Close() error {
 	case <-f.over:
 		return nil
 	case <-time.After(endLimit):
-		return fmt.Errorf("stop %s: it does not exit", strings.Join(f.argv, " "))
+		return fmt.Errorf("stop %s: it does not exit", commandLine(f.argv))
 	}
 }
 

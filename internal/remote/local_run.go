@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"strings"
 	"syscall"
 	"time"
 
@@ -45,10 +44,10 @@ func (l *Local) Run(ctx context.Context, argv []string) (Result, error) {
 		return result, &StillRunningError{Argv: l.redacted(argv), PID: cmd.Process.Pid, Result: result, Err: left}
 	}
 	if err := setExit(&result, cmd.ProcessState, waitErr); err != nil {
-		return result, fmt.Errorf("run %s: %w", strings.Join(l.redacted(argv), " "), err)
+		return result, fmt.Errorf("run %s: %w", commandLine(l.redacted(argv)), err)
 	}
 	if outErr != nil {
-		return result, fmt.Errorf("run %s: read its output: %w", strings.Join(l.redacted(argv), " "), outErr)
+		return result, fmt.Errorf("run %s: read its output: %w", commandLine(l.redacted(argv)), outErr)
 	}
 	return result, nil
 }

@@ -114,11 +114,11 @@ func (s *SSH) Run(ctx context.Context, argv []string) (Result, error) {
 	case err != nil && ctx.Err() != nil:
 		return result, &StillRunningError{Argv: s.redacted(argv), PID: c.pid, Result: result, Err: ctx.Err()}
 	case err != nil:
-		return result, fmt.Errorf("run %s: %w", strings.Join(s.redacted(argv), " "), err)
+		return result, fmt.Errorf("run %s: %w", commandLine(s.redacted(argv)), err)
 	case !c.stderr.began:
 		return Result{}, &NotStartedError{Argv: s.redacted(argv), Err: s.way.refusal(argv[0], ended, c.stderr)}
 	}
-	return result, fmt.Errorf("run %s: the shell on %s exited (code %d) before it reported the command's result", strings.Join(s.redacted(argv), " "), s.way.way.Host, ended.Exit)
+	return result, fmt.Errorf("run %s: the shell on %s exited (code %d) before it reported the command's result", commandLine(s.redacted(argv)), s.way.way.Host, ended.Exit)
 }
 
 func (s *SSH) redacted(argv []string) []string { return s.Redact.argv(argv) }

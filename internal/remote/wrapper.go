@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"strings"
 	"sync/atomic"
 )
 
@@ -52,7 +51,7 @@ func (w *Wrapper) Run(ctx context.Context, argv []string) (Result, error) {
 		return r, err
 	}
 	if err := w.answers(ctx); err != nil {
-		return r, fmt.Errorf("run %s: exit code %d, which may come from the access command itself: %w: %w", strings.Join(w.local.redacted(argv), " "), r.Exit, ErrLost, err)
+		return r, fmt.Errorf("run %s: exit code %d, which may come from the access command itself: %w: %w", commandLine(w.local.redacted(argv)), r.Exit, ErrLost, err)
 	}
 	if absent(ctx, w.on, argv[0], r.Exit) {
 		return Result{}, &NotStartedError{Argv: w.local.redacted(argv), Err: fmt.Errorf("no such program on the node: %w: %s", fs.ErrNotExist, plain(r.Stderr))}
