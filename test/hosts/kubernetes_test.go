@@ -163,11 +163,24 @@ func (r *chartRun) configure() {
 				r.t.Errorf("the manual shows %q, but init generates:\n%s", line, draft)
 			}
 		}
+		draft = r.encryptControllerListener(draft)
 	}
 	draft = regexp.MustCompile(`drill: {.*max_unavailable: 30s}`).ReplaceAllString(draft, "drill: {kinds: [clean, crash], max_unavailable: 90s}")
 	r.apply(r.kubectl("exec", "migrator-0", "--", "cat", "/tmp/controllers.yaml"))
 	r.config = "/tmp/migrations.yaml"
 	r.feed(draft+quickGates, "kubectl", "exec", "-i", "migrator-0", "--", "tee", r.config)
+}
+
+// encryptControllerListener follows the manual. Without it, MIG476 blocks.
+func (r *chartRun) encryptControllerListener(draft string) string {
+	r.feed("", "sh", "-ec", `cd "$0"
+		kubectl() { command kubectl --namespace kafka "$@"; }
+		get() { kubectl get secret "$1" -o "go-template={{index .data \"$2\" | base64decode}}" > "$2"; }
+		get kafka-tls kraft.crt; get kafka-tls kraft.key; get kafka-user-passwords keystore-password
+		openssl pkcs12 -export -in kraft.crt -inkey kraft.key -passout file:keystore-password -out keystore.p12
+		kubectl create secret generic kafka-kraft-tls --from-file=keystore.p12 --dry-run=client -o json > patch.json
+		kubectl patch secret kafka-kraft-tls --patch-file patch.json`, r.t.TempDir())
+	return strings.Replace(draft, "protocol: SASL_PLAINTEXT", "protocol: SASL_SSL", 1)
 }
 
 func (r *chartRun) restartService() {

@@ -14,6 +14,8 @@ var weakControllerListener = row{Row{Code: "MIG476", Severity: Block, Kind: gate
 	Why:       "Without a login, any client that reaches a controller is an administrator. Without TLS, passwords and metadata cross the network unencrypted.",
 	Reference: "Kafka 3.9 documentation, listener configuration"}, checkWeakControllerListener}
 
+const overrideWeakListener = "If only the nodes can reach that port, you can override the gate preflight-availability instead."
+
 // checkWeakControllerListener lets a running quorum continue, because its listener cannot be changed.
 func checkWeakControllerListener(l *look) {
 	broker, q := l.firstBroker(), l.s.Migration.Quorum.Listener
@@ -36,6 +38,11 @@ func checkWeakControllerListener(l *look) {
 	}
 	if len(lacks) > 0 {
 		seen := fmt.Sprintf("the listener %s of the brokers requires %s, but that of the controllers does not", name, strings.Join(lacks, " and "))
-		l.found("quorum.listener in migrations.yaml", seen, l.remedy("MIG476"))
+		remedy := l.remedy("MIG476")
+		if broker.node.Access.IsPod() { // init cannot issue a certificate for the controllers' names
+			remedy = `Follow "Encrypt the controller listener on Kubernetes" in reference/deployments.md of the manual, ` +
+				"or secured.md for a login. " + overrideWeakListener
+		}
+		l.found("quorum.listener in migrations.yaml", seen, remedy)
 	}
 }

@@ -3,6 +3,7 @@ package findings
 import (
 	"testing"
 
+	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
 )
 
@@ -15,7 +16,10 @@ func TestControllerListener_IsAtLeastAsProtectedAsTheInterBrokerListener(t *test
 	copied, running := with("SSL", "SSL", mutual), with("SASL_SSL", "PLAINTEXT", "")
 	copied.Migration.Quorum.Listener.ConfigsFrom = "SSL"
 	running.Snapshot.Log = known(facts.Log{})
+	pods := with("SASL_SSL", "SASL_PLAINTEXT", "")
+	pods.Migration.Nodes[0].Access = config.Access{Kind: config.Kubernetes}
 	judgeAll(t, []seen{
+		{"pods have no --ssh", pods, "MIG476", Found, "on Kubernetes"},
 		{"an open cluster", healthy(), "MIG476", Clear, ""},
 		{"no login", with("SASL_PLAINTEXT", "PLAINTEXT", ""), "MIG476", Found, "requires a login,"},
 		{"no TLS", with("SASL_SSL", "SASL_PLAINTEXT", ""), "MIG476", Found, "requires TLS,"},

@@ -30,7 +30,7 @@ func remedies(migration string) map[string]string {
 	return map[string]string{
 		"MIG477": "Make Kafka's user the owner of the directory, and set its mode to 700.",
 		"MIG476": "Run " + cmdline.New("migrator init").Code() + " with --ssh in an empty directory, which derives a secured listener, or see secured.md in the manual. " +
-			"If only the nodes can reach that port, you can override the gate preflight-availability instead.",
+			overrideWeakListener,
 		"MIG200": "Give migrator read access to the znodes. With zookeeper.set.acl, it needs the brokers' ZooKeeper credentials.",
 		"MIG201": "Make sure that no controller from an earlier attempt is running, then delete the znode: " + deleteZnodeCommand + "/migration",
 		"MIG202": "Make sure that no controller from an earlier attempt is running, then delete the znode: " + deleteZnodeCommand + "/migration",

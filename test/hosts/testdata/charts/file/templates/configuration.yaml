@@ -54,11 +54,13 @@ data:
 {{- $issued := (lookup "v1" "Secret" .Release.Namespace "kafka-tls").data | default dict }}
 {{- $ca := genCA "kafka-ca" 365 }}
 {{- $certificate := genSignedCert "kafka" nil (list "*.kafka-broker-headless.kafka.svc.cluster.local") 365 $ca }}
+{{- /* The vendor's chart has no such certificate. It stands for one that the operator has ordered. */}}
+{{- $ordered := genSignedCert "kraft" nil (list "*.kafka-kraft.kafka.svc") 365 $ca }}
 apiVersion: v1
 kind: Secret
 metadata: {name: kafka-tls}
 data:
-  {{- range $name, $pem := dict "ca.pem" $ca.Cert "kafka.crt" $certificate.Cert "kafka.key" $certificate.Key }}
+  {{- range $name, $pem := dict "ca.pem" $ca.Cert "kafka.crt" $certificate.Cert "kafka.key" $certificate.Key "kraft.crt" $ordered.Cert "kraft.key" $ordered.Key }}
   {{ $name }}: {{ get $issued $name | default (b64enc $pem) }}
   {{- end }}
 {{- if .Values.kraft.enabled }}
