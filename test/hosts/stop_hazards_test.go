@@ -107,7 +107,7 @@ func TestSudo_TheRulesLiftTheStartLimit(t *testing.T) {
 	for id, unit := range map[int32]string{sudoBroker: "kafka", sudoController: "kafka-controller"} {
 		h.setUnit(unit, `StartLimitIntervalSec=1h\nStartLimitBurst=1`)
 		h.sh("mkdir -p /var/lib/kafka/metadata-3001; for dir in /var/lib/kafka/*/; do echo version=0 > $dir/meta.properties; done",
-			"for try in 1 2 3; do systemctl stop "+unit+"; systemctl start "+unit+" || break; done", "systemctl is-failed "+unit)
+			"for try in 1 2 3; do systemctl restart "+unit+" || break; done", "systemctl is-failed "+unit)
 		if err := h.perform(h.action(plan.Start, id)); err != nil {
 			t.Error(err)
 		}
