@@ -173,13 +173,11 @@ func (r *chartRun) configure() {
 
 // encryptControllerListener follows the manual. Without it, MIG476 blocks.
 func (r *chartRun) encryptControllerListener(draft string) string {
-	r.feed("", "sh", "-ec", `cd "$0"
-		kubectl() { command kubectl --namespace kafka "$@"; }
-		get() { kubectl get secret "$1" -o "go-template={{index .data \"$2\" | base64decode}}" > "$2"; }
+	r.administer(`get() { kubectl get secret "$1" -o "go-template={{index .data \"$2\" | base64decode}}" > "$2"; }
 		get kafka-tls kraft.crt; get kafka-tls kraft.key; get kafka-user-passwords keystore-password
 		openssl pkcs12 -export -in kraft.crt -inkey kraft.key -passout file:keystore-password -out keystore.p12
 		kubectl create secret generic kafka-kraft-tls --from-file=keystore.p12 --dry-run=client -o json > patch.json
-		kubectl patch secret kafka-kraft-tls --patch-file patch.json`, r.t.TempDir())
+		kubectl patch secret kafka-kraft-tls --patch-file patch.json`)
 	return strings.Replace(draft, "protocol: SASL_PLAINTEXT", "protocol: SASL_SSL", 1)
 }
 
