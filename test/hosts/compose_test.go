@@ -64,7 +64,7 @@ func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
 		}
 	}
 
-	byEnvFile := strings.ReplaceAll(indent(4, m.block("containers.md", "env_file: ")), "/srv/kafka", dir)
+	byEnvFile := strings.ReplaceAll(indent(4, m.block("containers.md", "yaml", "env_file: ")), "/srv/kafka", dir)
 	m.put("ops", config, strings.Replace(example, "    brokers:\n      - {id: 1-3, host: \"kafka-{id}\"}\n", byEnvFile, 1)+quickGates)
 	m.on("ops", "pkill -x migrator", "while pgrep -x migrator; do sleep 0.2; done")
 	m.startServiceInContainer()
@@ -265,15 +265,15 @@ func tool(t testing.TB, name string) string {
 	return filepath.Join(strings.TrimSpace(string(bin)), name)
 }
 
-// block is the YAML block of a page of the manual that contains a text.
-func (m *hostCluster) block(page, text string) string {
+// block is the first code block of a page of the manual that contains a text.
+func (m *hostCluster) block(page, language, text string) string {
 	m.t.Helper()
-	for _, block := range strings.Split(m.readDoc(page), "\n```yaml\n")[1:] {
+	for _, block := range strings.Split(m.readDoc(page), "\n```"+language+"\n")[1:] {
 		if block, _, _ = strings.Cut(block, "\n```"); strings.Contains(block, text) {
 			return block + "\n"
 		}
 	}
-	m.t.Fatalf("%s has no YAML block with %q", page, text)
+	m.t.Fatalf("%s has no %s block with %q", page, language, text)
 	return ""
 }
 

@@ -114,7 +114,7 @@ func (m *hostCluster) startOps(i int, srv, kafka, binary string) {
 		"-v", client+":/usr/local/bin/docker:ro", "-v", binary+":/usr/local/bin/migrator:ro", kafkaImage, "sleep", "infinity")...)
 	m.put("ops", "/usr/local/bin/kafka-container", m.readDoc("examples/kafka-container"))
 	m.on("ops", "chmod +x /usr/local/bin/kafka-container")
-	sidecar := indent(8, m.block("nodes.md", "kafka-container"))
+	sidecar := indent(8, m.block("nodes.md", "yaml", "kafka-container"))
 	var brokers, controllers strings.Builder
 	for id := 1; id <= 3; id++ {
 		fmt.Fprintf(&brokers, "      - id: %[1]d\n        host: kafka-%[1]d\n", id)

@@ -3,7 +3,6 @@ package hosts_test
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -86,12 +85,6 @@ func (r *chartRun) checkRollbackIsRefused() {
 	r.kubectl("get", "secret", "migrator-kafka-revision-1")
 }
 
-// documented returns the manual's block of shell commands that contains a text.
-func (r *chartRun) documented(text string) string {
-	blocks := strings.Split(r.readDoc("kubernetes.md"), "```")
-	return strings.TrimPrefix(blocks[slices.IndexFunc(blocks, func(b string) bool { return strings.HasPrefix(b, "sh\n") && strings.Contains(b, text) })], "sh")
-}
-
 // administer runs a script as the operator, who has more permissions than migrator's pod.
 func (r *chartRun) administer(script string) {
 	r.feed("", "sh", "-ec", `cd "$HOME"; kubectl() { command kubectl --namespace kafka "$@"; }; `+script)
@@ -99,7 +92,7 @@ func (r *chartRun) administer(script string) {
 
 // repairRollback restores the first revision, starts every broker in ZooKeeper mode with it, and follows the status.
 func (r *chartRun) repairRollback() {
-	r.administer(r.documented("sh.helm.release"))
+	r.administer(r.block("reference/deployments.md", "sh", "sh.helm.release"))
 	r.feed("", "helm3", "rollback", "kafka", "1")
 	if p := r.awaitChangedSet(); !strings.Contains(p.Action, "helm rollback") {
 		r.t.Fatalf("the remedy after the hand-back: %+v", p)
@@ -127,8 +120,8 @@ func (r *chartRun) changeControllers() {
 	for i := range 3 {
 		pod := fmt.Sprint("kafka-kraft-", i)
 		uid := r.field(pod, ".metadata.uid")
-		script := strings.Replace(r.documented("$EDITOR"), "pod=kafka-kraft-0", "pod="+pod, 1)
-		r.administer(`EDITOR='sed -i $anum.partitions=7'` + script)
+		script := strings.Replace(r.block("kubernetes.md", "sh", "$EDITOR"), "pod=kafka-kraft-0", "pod="+pod, 1)
+		r.administer(`EDITOR='sed -i $anum.partitions=7'; ` + script)
 		r.awaitReady(pod, uid)
 	}
 	client := r.load.client()

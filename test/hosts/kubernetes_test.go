@@ -158,7 +158,7 @@ func (r *chartRun) configure() {
 	r.container = regexp.MustCompile(`container: "(.*?)"`).FindStringSubmatch(draft)[1]
 	r.properties = regexp.MustCompile(`properties: "(.*?)"`).FindStringSubmatch(draft)[1]
 	if r.chart == "testdata/charts/file" {
-		for line := range strings.Lines(r.block("reference/deployments.md", "broker_defaults")) {
+		for line := range strings.Lines(r.block("reference/deployments.md", "yaml", "broker_defaults")) {
 			if !strings.Contains(draft, "    "+line) {
 				r.t.Errorf("the manual shows %q, but init generates:\n%s", line, draft)
 			}
