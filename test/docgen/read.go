@@ -66,6 +66,20 @@ func ReadPage(root, path string) (Page, error) {
 	return parse(path, source), nil
 }
 
+// ReadBlock returns the first code block of a page that is of a kind and contains a text.
+func ReadBlock(root, path, kind, contains string) (string, error) {
+	page, err := ReadPage(root, path)
+	if err != nil {
+		return "", err
+	}
+	for _, block := range page.Blocks {
+		if block.Kind == kind && strings.Contains(block.Text, contains) {
+			return block.Text, nil
+		}
+	}
+	return "", fmt.Errorf("%s has no %s block with %q", path, kind, contains)
+}
+
 func parse(path string, source []byte) Page {
 	p := Page{Path: path, Anchors: map[string]bool{}}
 	line := 1

@@ -19,6 +19,7 @@ import (
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/preflight"
+	"migrator/test/docgen"
 )
 
 // quickGates are appended to the manual's examples, whose defaults soak for days.
@@ -268,13 +269,9 @@ func tool(t testing.TB, name string) string {
 // block is the first code block of a page of the manual that contains a text.
 func (m *hostCluster) block(page, language, text string) string {
 	m.t.Helper()
-	for _, block := range strings.Split(m.readDoc(page), "\n```"+language+"\n")[1:] {
-		if block, _, _ = strings.Cut(block, "\n```"); strings.Contains(block, text) {
-			return block + "\n"
-		}
-	}
-	m.t.Fatalf("%s has no %s block with %q", page, language, text)
-	return ""
+	block, err := docgen.ReadBlock("../..", "docs/"+page, language, text)
+	must(m.t, err)
+	return block
 }
 
 func must(t testing.TB, err error) {

@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -20,6 +19,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/rehearse/lab"
+	"migrator/test/docgen"
 )
 
 const (
@@ -108,12 +108,11 @@ func TestZooKeeperUpgrade_From34AsTheManualDescribes(t *testing.T) {
 
 func zooCfgLinesOfManual(t *testing.T) []string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/journey.md")
-	block := regexp.MustCompile("(?s)```properties\n(.*?)```").FindSubmatch(page)
-	if block == nil {
-		t.Fatalf("the page has no properties block (%v)", err)
+	block, err := docgen.ReadBlock("../..", "docs/journey.md", "properties", "")
+	if err != nil {
+		t.Fatal(err)
 	}
-	return strings.Fields(string(block[1]))
+	return strings.Fields(block)
 }
 
 func withoutConfig(lines []string, keys ...string) []string {
